@@ -11,6 +11,7 @@ import { blocksOf, pageOf } from '../test/support/report-pages.ts';
 const pictures: Readonly<Record<string, readonly [file: string, run?: number]>> = {
   'external-etcd': ['external-etcd.html', 2],
   'load-balancer': ['load-balancer.html', 1],
+  locks: ['locks.svg'],
   'pre-vote': ['pre-vote-false.svg'],
   recover: ['recover.svg'],
   'replace-all': ['replace-all.html', 0],

@@ -75,6 +75,8 @@ export interface ClusterView {
   readonly marks$: Observable<ReachedMark>;
   /** Emits who believes that they hold each lock and leadership of the user's code, now and at each change. */
   readonly holders$: Observable<Holders>;
+  /** Emits the name of a client each time that it finds no API server for a request. */
+  readonly unserved$: Observable<string | undefined>;
   /** Emits the leader that each replica knows, now and at each change. */
   readonly replicaViews$: Observable<ReplicaView>;
   /** Emits each replica that believes that it leads, even if another one has been elected since. */
@@ -152,6 +154,7 @@ export function viewCluster(running: RunningCluster): ClusterView {
     containerEnds$: reports.containerEnds$,
     probeChanges$: reports.probeChanges$,
     marks$: reports.marks$,
+    unserved$: bridge.unserved$,
     holders$: reports.holds.holders$,
     replicaViews$: replicaViews(parts),
     leaderClaims$: claimsOfLeadership(parts),

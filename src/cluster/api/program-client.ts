@@ -72,6 +72,11 @@ export class ProgramClient {
         probeMs,
       );
     this.store = new StoreClient(this.#bridge, fabric, () => this.#bridge.usable(replicas(), probeReplica), fullDisks);
+    const usableServers = (): readonly ApiServerRef[] => {
+      const running = apiServers();
+      if (running.length === 0) bridge.unserved$.next(options.name);
+      return this.#bridge.usable(running, probeServer);
+    };
     const { loadBalancer, apiServer } = settings;
     const kept =
       loadBalancer && new PersistentConnections(loadBalancer.connections, apiServer.flags.goawayChance ?? 0, random);
@@ -79,7 +84,7 @@ export class ProgramClient {
       ? new ApiClient({ ...this.parts, bridge: balancedCalls(this.#bridge, fabric, kept, bridge) }, () => [
           balancedAddress,
         ])
-      : new ApiClient(this.parts, () => this.#bridge.usable(apiServers(), probeServer));
+      : new ApiClient(this.parts, usableServers);
   }
 
   /** Begins with the same servers as `former`, so that equal calls have equal effects. */

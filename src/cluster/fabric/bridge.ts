@@ -4,7 +4,7 @@
  * faults and simulation apply to them, too.
  */
 
-import { AsyncSubject, Observable } from 'rxjs';
+import { AsyncSubject, Observable, Subject } from 'rxjs';
 import { assert } from '../../base/assert.ts';
 import type { MemberChangeReply, MembershipProtocol } from '../../kubernetes/protocol/membership.ts';
 import type { StepMachine } from '../../runtime/actor/actor.ts';
@@ -42,6 +42,8 @@ export type CallListener = (to: string, body: Body, client: string | undefined) 
 export class Bridge {
   readonly askListeners = new Set<AskListener>();
   readonly callListeners = new Set<CallListener>();
+  /** Emits the name of a client each time that it wants to send a request, but no API server is running. */
+  readonly unserved$ = new Subject<string | undefined>();
   readonly path: string;
   /**
    * Called before a reply or an item reaches user code. The simulator then runs that code before its clock advances.

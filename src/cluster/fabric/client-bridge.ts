@@ -84,6 +84,8 @@ export class ClientBridge implements ActorCalls {
   /** The time until which the client avoids each server that could not serve. */
   readonly #avoidedUntilMs = new Map<string, number>();
   readonly #probed = new Set<string>();
+  /** The servers of each kind that have accepted connections at some time, by the probe for that kind. */
+  readonly #known = new Map<unknown, ReadonlySet<string>>();
   #cuts = 0;
 
   constructor(bridge: Bridge, fabric: Pick<Fabric, 'after' | 'monotonicMs' | 'environment'>, options: ClientOptions) {
@@ -131,6 +133,10 @@ export class ClientBridge implements ActorCalls {
   usable<Path extends string>(servers: readonly Path[], probe: (server: Path) => Promise<unknown>): readonly Path[] {
     const { location } = this.#options;
     if (location === undefined || servers.length === 0) return servers;
+    const known = new Set([...(this.#known.get(probe) ?? []), ...servers]);
+    this.#known.set(probe, known);
+    // A server that starts again accepts connections some seconds before it serves.
+    for (const path of known) if (!servers.includes(path as Path)) this.#avoid(path, location);
     const nowMs = this.#fabric.monotonicMs();
     const usableAtMs = (path: string): number => Math.max(nowMs, this.#avoidedUntilMs.get(path) ?? 0);
     for (const path of servers.filter((each) => usableAtMs(each) > nowMs && !this.#probed.has(each))) {
@@ -228,10 +234,13 @@ export class ClientBridge implements ActorCalls {
   #noted<Outcome extends AskOutcome<unknown>>(server: string, outcome: Outcome): Outcome {
     const { location } = this.#options;
     if (location === undefined) return outcome;
-    if (cannotServe(outcome))
-      this.#avoidedUntilMs.set(server, this.#fabric.monotonicMs() + avoidedTimeouts * location.timeoutMs);
+    if (cannotServe(outcome)) this.#avoid(server, location);
     else if (outcome.type === 'reply') this.#avoidedUntilMs.delete(server);
     return outcome;
+  }
+
+  #avoid(server: string, { timeoutMs }: NonNullable<ClientOptions['location']>): void {
+    this.#avoidedUntilMs.set(server, this.#fabric.monotonicMs() + avoidedTimeouts * timeoutMs);
   }
 
   stream<P extends Protocol, Type extends keyof P['streams'] & string>(

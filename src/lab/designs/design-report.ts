@@ -34,7 +34,9 @@ export class DesignReport implements LabReport {
   /** Tables of the designs, of their faults, and of their operations in each phase. They fit into 120 columns. */
   get text(): string {
     const legend = `${profileNote(this.runs.map(({ profile }) => profile))}\n${tableLegend(this.runs)}`;
-    const tables = designTables(this.rows()).map(({ table, keys }) => tableText(table, keys));
+    const tables = designTables(this.rows()).map(({ heading, table, keys }) =>
+      [...(heading === undefined ? [] : [paragraphText(heading)]), tableText(table, keys)].join('\n'),
+    );
     return [paragraphText(legend), ...tables, paragraphText(faultNotes(this.runs).join('\n'))].join('\n\n').trimEnd();
   }
 

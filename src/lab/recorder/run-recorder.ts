@@ -142,6 +142,11 @@ export class RunRecorder {
       ofClients.add(body);
       return record(to, body, client);
     };
+    const onUnserved = (client = 'client'): void => {
+      const atMs = this.#nowMs();
+      this.#builder.noteOperation(client, { atMs, untilMs: atMs, text: 'no API server is running', result: 'failed' });
+    };
+    this.#subscription.add(this.#cluster.unserved$.subscribe(onUnserved));
     this.#subscription.add(this.#cluster.onCall(onCall));
     this.#subscription.add(
       this.#cluster.onAsk((to, body) => (ofClients.has(body) ? () => {} : record(to, body, undefined))),

@@ -27,11 +27,16 @@ test('members are distributed over the regions in turn, except for those with a 
   expect(placeDesign({ roundTripMs: { eu: { us: 80 }, asia: {} } }, [masters, []])).toContain('between eu and asia');
 });
 
+/** Ten operations a second, of which `seed - 1` are missing after the fault. */
 function run(design: string, seed: number, ms: number): DesignRun {
-  const operations = { eu: Array.from({ length: 10 }, (_, index) => ({ atMs: index * 100, ms })), 'a & b': [] };
-  const fault = { fault: 'kill', targets: ['master-0'], fromMs: 100, untilMs: 300 };
+  const eu = Array.from({ length: 10 }, (_, index) => ({ atMs: index * 100, ms })).toSpliced(4, seed - 1);
+  const fault = { fault: 'kill', name: 'kill leader', targets: ['master-0'], fromMs: 100, untilMs: 350 };
+  const leaders = [
+    { atMs: 0, master: 'master-0' },
+    { atMs: 200, master: seed === 3 ? 'master-2' : 'master-1' },
+  ];
   const rest = { failed: 0, withoutServiceMs: 100 * seed, messagesPerWrite: 6, survives: seed, faults: [fault] };
-  return { design, seed, lastedMs: 1_000, operations, ...rest };
+  return { design, seed, lastedMs: 1_000, operations: { eu, 'a & b': [] }, leaders, ...rest };
 }
 
 const report = new DesignReport(
@@ -40,18 +45,24 @@ const report = new DesignReport(
 );
 
 test('a row has the median of all seeds, an interval, the worst outage and what every seed survived', () => {
-  expect(report.rows()).toEqual([
+  const latency = { median: 11, interval: { low: 10, high: 12 } };
+  const withoutService = { median: 200, interval: { low: 100, high: 300 }, worst: 300, isAtLeast: false };
+  const withoutServiceIn = { eu: withoutService, 'a & b': { worst: 1_000 } };
+  const leaders = [
+    { from: 'master-0', to: 'master-1', times: 2 },
+    { from: 'master-0', to: 'master-2', times: 1 },
+  ];
+  expect(report.rows()).toMatchObject([
     {
       design: 'one <b>',
       profile: 'fast',
-      latency: {
-        eu: {
-          p50: { median: 11, interval: { low: 10, high: 12 } },
-          p99: { median: 11, interval: { low: 10, high: 12 } },
-        },
-        'a & b': null,
-      },
-      withoutService: { median: 200, interval: { low: 100, high: 300 }, worst: 300 },
+      latency: { eu: { p50: latency, p99: latency }, 'a & b': null },
+      withoutService,
+      withoutServiceIn,
+      phases: Object.entries({ before: 1, during: 3, after: 5 }).map(([phase, median]) => {
+        return { region: 'eu', phase, latency: { p50: latency }, succeeded: { median }, failed: { median: 0 } };
+      }),
+      faults: [{ name: 'kill leader', withoutService, withoutServiceIn, leaders }],
       messagesPerWrite: { median: 6, interval: { low: 6, high: 6 } },
       survives: 1,
       failed: { median: 0, interval: { low: 0, high: 0 } },
@@ -63,22 +74,47 @@ test('a row has the median of all seeds, an interval, the worst outage and what 
       sites: [],
     },
   ]);
-  expect(report.text).toMatch(
-    /one <b> +11\.0 \[10\.0–12\.0\] \/ 11\.0 \[10\.0–12\.0\] +- +0\.20 \[0\.10–0\.30\] s +0\.30 s +6\.0 +1 master down/,
-  );
+  expect(report.text).toMatch(/one <b> +0\.20 \[0\.10–0\.30\] s +0\.30 s /);
+  expect(report.text).toMatch(/one <b> +in eu +during +11\.0 \[10\.0–12\.0\] /);
+  expect(report.text).toContain(' master-1 (2), master-2 (1)');
   expect(report.text).toContain('In brackets: the range of the runs.');
   expect(figureOf([5])).toEqual({ median: 5, interval: null });
   expect(new DesignReport(['one'], [run('one', 1, 10)]).text).toContain('Use more seeds');
 });
 
+test('an operation that a fault interrupts is during it, and an outage belongs to the fault that began it', () => {
+  const kill = (name: string, fromMs: number) => ({ fault: 'kill', name, targets: [], fromMs, untilMs: fromMs + 200 });
+  const eu = [0, 100, 200, 300, 400, 900].map((atMs) => ({ atMs, ms: 10 }));
+  const failures = [{ atMs: 50, ms: 70, isUnclear: true, region: 'eu' }];
+  const own = { operations: { eu }, failures, faults: [kill('harmless', 115), kill('harmful', 450)] };
+  const [row] = new DesignReport(['one'], [{ ...run('one', 1, 10), ...own }]).rows();
+  expect(row.phases.map(({ phase, failed }) => `${phase} ${failed.median}`)).toEqual([
+    'before 0',
+    'during 1',
+    'after 0',
+  ]);
+  expect(row.faults.map(({ withoutService }) => withoutService.median)).toEqual([100, 500]);
+});
+
+test('the text fits into 120 columns, and loses no region', () => {
+  const plain = run('masters=5,profile=kubernetes,heartbeat=100,election=1000', 1, 10);
+  const regions = Array.from({ length: 9 }, (_, index) => `europe-west-${index}`);
+  const operations = Object.fromEntries(regions.map((region) => [region, plain.operations['eu']]));
+  const { text } = new DesignReport([plain.design], [{ ...plain, operations, prevented: ['a reason '.repeat(30)] }]);
+  expect(text).not.toMatch(/.{121}/);
+  expect(text.match(/IN EUROPE-WEST-\d/g)).toHaveLength(2 * regions.length);
+});
+
 test('the page has a line for each seed and region with operations, and the table has a line for each run', () => {
   const page = pageOf(report);
   const [design] = blocksOf(page, 'latencies')[0]?.charts.designs ?? [];
-  expect([design?.lines.length, design?.faults.length]).toEqual([3, 3]);
+  // The longest outage breaks its line in two.
+  expect([design?.lines.length, design?.faults.length]).toEqual([4, 3]);
   expect(page.title).toBe('How does “one <b>” cope with “kill”?');
-  expect(page.warnings).toEqual([expect.stringContaining('“one <b>” is not ranked by latency in a & b')]);
   expect(report.toHtml()).not.toContain('one <b>');
-  expect(report.toCsv().split('\n')[1]).toBe('"one <b>",1,10,10,,,100,6,1,0,0,0,fast,1,0,,');
+  expect(report.toCsv().split('\n')[1]).toBe(
+    '"one <b>",1,10,10,,,100,6,1,0,0,0,fast,1,0,,,false,100,false,10,10,0,10,10,0,10,10,0,1000,false,,,0,,,0,,,0',
+  );
 });
 
 test('an outage is a gap in the line with a bar below it, and failures have marks', () => {

@@ -66,7 +66,9 @@ test('a setup whose writes mostly never succeed does not win with its one quick 
 });
 
 test('the text is no part of the JSON', () => {
-  expect(report.text).toMatch(/API WRITES FAILED +SERVICE REQUESTS FAILED\n.* 2 \(2\), 1 never .* 6 of 12 +3 of 30\n/);
+  expect(report.text).toMatch(
+    /API WRITES FAILED\n.* 2 \(2\), 1 never .* 6 of 12\n[^]*SERVICE REQUESTS FAILED\nkill .* 3 of 30\n/,
+  );
   expect(Object.keys(JSON.parse(JSON.stringify(report)))).toEqual(['setups', 'rows', 'traffic', 'rounds']);
 });
 

@@ -3,20 +3,28 @@ import { definitions, exclusiveFields, planFields, requestTimingFields, thatRequ
 import type { FaultKind, Fields } from './kinds.ts';
 import { faultKinds } from './kinds.ts';
 
+/** A value that has no target such as `each master`, which stands in for `times`. */
+const noTurns = { $ref: '#/$defs/withoutEach' };
+const withoutEach = { not: { type: 'string', pattern: '^each ' }, items: noTurns };
+
 /** Properties that all steps have. */
 const timing = {
   properties: schemasOf(timingFields),
-  dependentRequired: { every: ['times'], within: ['times'], until: ['for'], skip: ['when'], overlap: ['when'] },
+  dependentRequired: { within: ['times'], until: ['for'], skip: ['when'], overlap: ['when'] },
   allOf: [
     ...exclusiveFields.map((required) => ({ not: { required } })),
     { anyOf: [{ not: { required: ['times'] } }, ...['every', 'within', 'when'].map((name) => ({ required: [name] }))] },
+    { anyOf: [{ not: { required: ['every'] } }, { required: ['times'] }, { not: { additionalProperties: noTurns } }] },
   ],
 };
 
 /** Each step forbids additional properties, so it must list the common ones, too. */
 const timed = Object.fromEntries(Object.keys(timingFields).map((name) => [name, {}]));
 
-/** Returns the schema (2020-12). It lacks two rules: `after` names an earlier step, `that member` needs `when`. */
+/**
+ * Returns the schema (2020-12). It lacks three rules: `after` names an earlier step, `that member` needs `when`, and
+ * `each` needs `every`.
+ */
 export function faultPlanSchema(): object {
   const kinds = Object.entries(faultKinds);
   return {
@@ -33,7 +41,7 @@ export function faultPlanSchema(): object {
         items: { oneOf: [...kinds.map(stepSchema), ...kinds.flatMap(requestSchema)] },
       },
     },
-    $defs: { ...definitions, timing },
+    $defs: { ...definitions, timing, withoutEach },
   };
 }
 

@@ -5,7 +5,7 @@
 
 import { groupBy } from '../../common/core/collections.ts';
 import { countText, listText, profileNote } from '../../reports/core/format.ts';
-import type { Condition, ReportPage, ReportSection } from '../../reports/core/report-page.ts';
+import type { Block, Condition, ReportPage, ReportSection } from '../../reports/core/report-page.ts';
 import { type Experiment, setupItems } from './experiment.ts';
 import { type DesignRow, type PhaseRow, rowOf } from './figures.ts';
 import { drawnRunsMax, latencyCharts } from './latency-charts.ts';
@@ -26,7 +26,10 @@ export function designsPage(
   const { outages, local, latencies, elections } = measuresOf(rows, runs);
   // Without trouble, the downtime is only the pause between two operations.
   const hasTrouble = runs.some(({ faults, failed }) => faults.length > 0 || failed > 0);
-  const tables = designTables(rows).map(({ label, table }) => ({ type: 'table', label, table }) as const);
+  const tables = designTables(rows).flatMap(({ label, heading, table }): readonly Block[] => [
+    ...(heading === undefined ? [] : [{ type: 'sentence', text: heading } as const]),
+    { type: 'table', label, table },
+  ]);
   const figures: ReportSection = {
     title: 'Figures',
     blocks: [

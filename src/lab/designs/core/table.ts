@@ -11,6 +11,8 @@ import type { DesignRun } from './run.ts';
 
 export interface LabelledTable {
   readonly label: string;
+  /** Present if the titles of its columns do not say what the table is about. */
+  readonly heading?: string;
   readonly table: Table;
   /** The number of columns at the left that say which row this is. */
   readonly keys: number;
@@ -20,17 +22,26 @@ type OfDesign<Row> = Row & Pick<DesignRow, 'design'>;
 
 const name: Column<Pick<DesignRow, 'design'>> = ['Design', ({ design }) => design];
 /** A cell lists this many moves of the leader. */
-const movesShown = 2;
+const movesShown = 3;
 
 /** Leaves out the tables that would have no rows. */
 export function designTables(rows: readonly DesignRow[]): readonly LabelledTable[] {
   const regions = Object.keys(rows[0]?.latency ?? {});
-  const faults = rows.flatMap(({ design, faults: own }) => own.map((fault) => ({ design, ...fault })));
+  const ofFaults = rows.map(({ design, faults }): LabelledTable => {
+    const label = `Downtime by fault, for ${design}`;
+    return { label, heading: `${label}:`, keys: 1, table: faultsTable(faults, regions) };
+  });
   const phases = rows.flatMap(({ design, phases: own }) => own.map((phase) => ({ design, ...phase })));
   return [
     { label: 'Availability', keys: 1, table: availabilityTable(rows, regions) },
-    { label: 'Faults', keys: 2, table: faultsTable(faults, regions) },
-    { label: 'Operations', ...phasesTable(phases, faults.length > 0) },
+    ...ofFaults,
+    {
+      label: 'Operations',
+      ...phasesTable(
+        phases,
+        rows.some(({ faults }) => faults.length > 0),
+      ),
+    },
     { label: 'Properties', keys: 1, table: propertiesTable(rows) },
   ].filter(({ table }) => table.length > 1);
 }
@@ -50,12 +61,11 @@ function availabilityTable(rows: readonly DesignRow[], regions: readonly string[
 }
 
 /** There are many rows, so they have no intervals. */
-function faultsTable(faults: readonly OfDesign<FaultRow>[], regions: readonly string[]): Table {
-  return tableOf<OfDesign<FaultRow>>(faults, [
-    name,
+function faultsTable(faults: readonly FaultRow[], regions: readonly string[]): Table {
+  return tableOf<FaultRow>(faults, [
     ['Fault', (fault) => fault.name],
     ...downtimeColumns(regions, ({ median }) => (median / 1_000).toFixed(2)),
-    ['Leader', leadersText],
+    ['New leader', leadersText],
   ]);
 }
 
@@ -80,7 +90,7 @@ function downtimeColumns(
 /** With regions, a master's number matters less than its region. */
 function leadersText({ leaders }: FaultRow): string {
   const placeOf = (leader: string): string => leader.replace(/^\S+ in /, '');
-  const groups = groupBy(leaders, ({ from, to }) => (from === to ? 'stayed' : `${placeOf(from)} to ${placeOf(to)}`));
+  const groups = groupBy(leaders, ({ from, to }) => (from === to ? 'same' : placeOf(to)));
   const counted = Array.from(groups, ([text, own]) => ({
     text,
     times: own.reduce((sum, { times }) => sum + times, 0),

@@ -208,13 +208,11 @@ test.each([{}, { workload }])('an outage costs the operations that were due duri
   expect(rowOf(report, 'three').failed.median).toBeLessThan(25);
 });
 
-test('after an election, a client returns to the nearest master that is healthy', async () => {
-  const design = (masters: number) => ({ masters, profile: 'kubernetes', sites: ['a', 'b', 'c'] });
+test.each([3, 5])('after an election among %d, a client returns to the nearest healthy master', async (masters) => {
   const regions = { roundTripMs: { a: { b: 10, c: 30 }, b: { c: 30 } } };
-  const faults = { steps: [{ at: '1s', kill: 'site a', for: '8s' }] };
+  const faults = { steps: [{ at: '1s', kill: masters === 3 ? 'master-0' : ['master-0', 'master-3'], for: '8s' }] };
   const options = { regions, faults, clients: { a: 1 }, seconds: 9, seeds: 2, rate: 20 };
-  const { text } = await compare({ three: design(3), five: design(5) }, options);
+  const report = await compare({ design: { masters, profile: 'kubernetes' } }, options);
   // Through b, a write travels for 40 ms, or for 70 ms if c leads. It takes 90 ms only if the client passes b by.
-  for (const name of ['three', 'five'])
-    expect(Number(new RegExp(`^${name} +([\\d.]+)`, 'm').exec(text)?.[1]), text).toBeLessThan(90);
+  expect(rowOf(report, 'design').phases.find(({ phase }) => phase === 'during')?.latency?.p50.median).toBeLessThan(90);
 });

@@ -39,8 +39,10 @@ test('without a fault, a known delay is the latency, and no downtime', async () 
       faults_prevented: 0,
     },
   ]);
-  expect(report.runs[0]?.operations['here']).toHaveLength(30);
-  expect(report.text).toMatch(/far +3\d\d \/ 3\d\d +0\.1\d s +0\.1\d s +\S+ +1 master down +0 \(0\) +0 +0 +no nodes$/);
+  expect(report.runs[0]?.operations['here']?.filter(({ atMs }) => atMs < 2_950)).toHaveLength(30);
+  expect(report.text).toMatch(
+    /far +0\.1\d s +0\.1\d s +0 \(0\) +0 +0\n[^]*far +3\d\d +3\d\d [^]*far +\S+ +1 master down$/,
+  );
 });
 
 test('a majority that is lost for four seconds costs that time, and the writes that cannot wait for it', async () => {
@@ -50,7 +52,7 @@ test('a majority that is lost for four seconds costs that time, and the writes t
   expect(line).toMatchObject({ without_service_ms: between(4_000, 4_700), failed: between(35, 46) });
   expect(line).toMatchObject({ needless_elections: 0, faults: 1, survives: 1 });
   const [run] = JSON.parse(JSON.stringify(report)).runs;
-  expect(run.operations.here.length + run.failed).toBe(70);
+  expect([...run.operations.here, ...run.failures].filter(({ atMs }) => atMs < 6_950)).toHaveLength(70);
   expect(report.text).toContain(` ${line?.['failed']} (${line?.['unclear']}) `);
 });
 
@@ -120,6 +122,7 @@ test('a failover loses as many writes as a client of our own does', async () => 
   expect(Math.abs(failed - (lostPerSecond * electedMs) / 1_000)).toBeLessThan(3);
   const lastMs = Math.max(line['controlled_ms'] ?? 0, line['scheduled_ms'] ?? 0);
   expect(sent).toEqual(between(lastMs / 100, lastMs / 100 + 30));
-  expect(report.text).toMatch(new RegExp(` ${failed} of ${sent} +0 of ${line['requests']}$`));
+  expect(report.text).toMatch(new RegExp(` ${failed} of ${sent}[^]* 0 of ${line['requests']}$`));
+  expect(report.text).not.toMatch(/.{121}/);
   expect(report.rounds[0]?.writes).toEqual({ sent, failed });
 });
