@@ -163,7 +163,7 @@ interface ComparisonGiven extends Omit<GivenOptions, 'faults'> {
 }
 
 const designsHelp = `
-Without --seeds, --seconds, --clients, --regions and a built-in fault plan, this compares the failover times of two
+Without --seeds, --seconds, --clients, --regions and a fault plan, this compares the failover times of two
 setups. With any of them, it compares any number of simulated designs under the same load and faults.
 
 Examples:
@@ -171,8 +171,8 @@ Examples:
   threemaster lab compare masters=3 masters=5 masters=4,learners=1 --regions r.yaml --clients eu:10,asia:10 --seeds 20`;
 
 /**
- * Declares `lab compare`. Exactly two setups without `--seeds`, `--seconds`, `--clients`, `--regions` or a built-in
- * fault plan are compared by their failover times; anything else is compared as designs under load.
+ * Declares `lab compare`. Exactly two setups without `--seeds`, `--seconds`, `--clients`, `--regions` or a fault plan
+ * are compared by their failover times; anything else is compared as designs under load.
  */
 function addCompareCommand(lab: Command, take: (request: LabRequest) => void): void {
   withRounds(withSeed(lab.command('compare')))
@@ -193,7 +193,7 @@ function addCompareCommand(lab: Command, take: (request: LabRequest) => void): v
     )
     .option(
       '--clients <list>',
-      'number of clients in each region: eu:10,asia:10 (default: 10 in each, 1 with each-failure)',
+      'number of clients in each region: eu:10,asia:10 (default: 10 in each, fewer with each-failure)',
       clientList,
     )
     .option('--regions <file>', 'a YAML file with roundTripMs, the round-trip times between regions')
@@ -201,7 +201,7 @@ function addCompareCommand(lab: Command, take: (request: LabRequest) => void): v
     .action((setups: readonly LabSetup[], given: ComparisonGiven, command: Command) => {
       const [one, other, ...more] = setups as readonly [LabSetup, ...LabSetup[]];
       const { regions, clients, seeds, seconds, faults, simulated, report: reports = [] } = given;
-      const isPlan = faults !== undefined && Object.hasOwn(readyFaultPlans, faults);
+      const isPlan = faults !== undefined && (Object.hasOwn(readyFaultPlans, faults) || /\.(ya?ml|json)$/.test(faults));
       const areDesigns = isPlan || [regions, clients, seeds, seconds].some((value) => value !== undefined);
       if (!areDesigns && other !== undefined && more.length === 0) {
         const chosen = faults === undefined ? labFaults : checkedFaults(command, faults);

@@ -21,6 +21,11 @@ export class Holds {
     this.#changes$.pipe(startWith(...Array.from(this.#holders, ([title, holders]) => ({ title, holders })))),
   );
 
+  /** In a fork, takes over the holds of the actors of the original. Its clients stay with the original. */
+  restoreFrom(former: Holds, isActor: (holder: string) => boolean): void {
+    for (const [title, holders] of former.#holders) this.#set(title, holders.filter(isActor));
+  }
+
   note({ title, holder, isHeld }: HoldReport & { readonly holder: string }): void {
     const former = this.#holders.get(title) ?? [];
     if (isHeld) this.#set(title, [...former, holder]);

@@ -12,19 +12,22 @@ import { mastersOf } from '../../cluster/options/core/control-plane.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { WorkerPool } from '../../platform/io/pools/worker-pool.ts';
 import { checkArguments } from '../common/argument-checks.ts';
+import { groupBy } from '../common/core/collections.ts';
 import { functionIn } from '../engine/failure-file.ts';
 import { runWork } from '../engine/run-trial.ts';
 import { runEach } from '../engine/search.ts';
 import { rethrowTyped } from '../engine/trial-pool.ts';
 import type { Recording } from '../reports/core/picture/recording.ts';
 import { loadTexts, planTexts, traitsOf } from './core/experiment.ts';
-import { onlyRegion, placeDesign, regionNames } from './core/regions.ts';
+import { onlyRegion, placeDesign, type Regions, regionNames, regionOf } from './core/regions.ts';
 import type { DesignRun } from './core/run.ts';
 import { hasTurns } from './design-faults.ts';
 import { DesignReport } from './design-report.ts';
 import { memberNames } from './layout.ts';
 import { type DesignTask, type Measurement, measureDesign } from './measure-design.ts';
 import { type Design, type DesignOptions, designOptions, validDesigns } from './options.ts';
+
+type PlacedDesign = Omit<DesignTask, 'seed' | 'isDrawn' | 'clients'>;
 
 /** The designs whose first run has a picture in the report. Each picture can take megabytes. */
 const picturesMax = 12;
@@ -36,7 +39,10 @@ export async function compareDesigns(
 ): Promise<DesignReport> {
   checkArguments({ designs: [designs, validDesigns], options: [options, designOptions] });
   const { seeds = 10, firstSeed = 1, onProgress, signal } = options;
-  const designTasks = Object.entries(designs).map(([name, design]) => designTaskOf(name, design, options));
+  const placed = Object.entries(designs).map(([name, design]) => designTaskOf(name, design, options));
+  // Turns take minutes, which ten clients in each region would make hours of work. But each master needs a client.
+  const inEach = options.faults !== undefined && hasTurns(options.faults) ? Math.max(...placed.map(mostInRegion)) : 10;
+  const designTasks = placed.map((task) => ({ ...task, clients: clientsIn(task.regions, options.clients, inEach) }));
   const [first] = designTasks;
   if (first === undefined)
     throw new ClusterOptionsError("there must be at least one design, such as { '3 masters': { masters: 3 } }");
@@ -78,7 +84,7 @@ export function runDesign(task: DesignTask): Promise<Measurement> {
   return runWork({ ...task.cluster, simulated: { seed: task.seed } }, (cluster) => measureDesign(cluster, task));
 }
 
-function designTaskOf(name: string, design: Design, options: DesignOptions): Omit<DesignTask, 'seed' | 'isDrawn'> {
+function designTaskOf(name: string, design: Design, options: DesignOptions): PlacedDesign {
   if ('simulated' in design)
     throw new ClusterOptionsError(
       `the design ${name} cannot have the option simulated, because all designs run with the same seeds; use seeds and firstSeed`,
@@ -93,16 +99,22 @@ function designTaskOf(name: string, design: Design, options: DesignOptions): Omi
     if (isSite && !known.includes(site))
       throw new FaultPlanError(path, `a site among the regions [${known.join(', ')}]`, site);
   }
-  // Turns take minutes, so ten clients in each region would take hours to simulate.
-  const isInTurns = options.faults !== undefined && hasTurns(options.faults);
-  const clients = clientsIn(known.length === 0 ? [onlyRegion] : known, options.clients, isInTurns ? 1 : 10);
   const { workload, rate = 10, timeoutMs = 2_000, seconds = faults.some(hasTurns) ? null : 10 } = options;
-  const load = { workload, clients, rate, timeoutMs, lastedMs: seconds === null ? null : seconds * 1_000 };
+  const load = { workload, rate, timeoutMs, lastedMs: seconds === null ? null : seconds * 1_000 };
   return { design: name, cluster, regions, links, faults, ...load };
 }
 
+/** Returns the largest number of masters that share a region. */
+function mostInRegion({ cluster, regions }: PlacedDesign): number {
+  const [masters] = memberNames(mastersOf(cluster).length, 0);
+  const groups = groupBy(masters, (master) => regionOf(regions.members, master));
+  return Math.max(...Array.from(groups.values(), ({ length }) => length));
+}
+
 /** Returns the region of each client. */
-function clientsIn(known: readonly string[], given: DesignOptions['clients'], inEach: number): readonly string[] {
+function clientsIn(regions: Regions, given: DesignOptions['clients'], inEach: number): readonly string[] {
+  const named = regionNames(regions);
+  const known = named.length === 0 ? [onlyRegion] : named;
   const counts = given === undefined ? known.map((region) => [region, inEach] as const) : Object.entries(given);
   if (counts.length === 0) throw new ClusterOptionsError('clients must name at least one region');
   return counts.flatMap(([region, length]) => {

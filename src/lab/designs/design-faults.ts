@@ -49,18 +49,20 @@ export function faultsOf(
   regions: Regions,
   startMs: number,
 ): Required<Pick<DesignRun, 'faults' | 'prevented'>> {
+  const words = results.flatMap(({ plan }) => planTexts(plan).map(({ name }) => name));
+  const isAmbiguous = (name: string): boolean => words.indexOf(name) !== words.lastIndexOf(name);
   const faults = results.flatMap(({ plan, report }) => {
-    const steps = planTexts(plan);
+    const steps = planTexts(plan).map(({ name, details }) => (isAmbiguous(name) ? `${name}, ${details}` : name));
     return report.faults.flatMap((injected): readonly DesignFault[] => {
       const { fault, targets, fromMs, untilMs, prevented, step } = injected;
       const times = { fromMs: fromMs - startMs, untilMs: untilMs - startMs };
-      const named = nameOf(steps[step]?.name ?? fault, injected, regions);
+      const named = nameOf(steps[step] ?? fault, injected, regions);
       return prevented === null ? [{ fault, targets, ...named, ...times }] : [];
     });
   });
   return {
     faults: faults.toSorted((one, other) => one.fromMs - other.fromMs),
-    prevented: results.flatMap((result) => preventedOf(result, regions)),
+    prevented: results.flatMap(preventedOf),
   };
 }
 
@@ -74,13 +76,13 @@ function nameOf(words: string, { targets }: InjectedFault, { members }: Regions)
   return name === words ? { name } : { name, isTurn: true };
 }
 
-function preventedOf({ plan, report: { faults } }: PlanResult, { members }: Regions): readonly string[] {
-  const hasSites = Object.keys(members).length > 0;
-  const unreached = parseFaultPlan(plan)
-    .steps.filter(({ action }) => hasSites || eachIn(action)[0]?.of !== 'site')
-    .filter(({ index }) => !faults.some(({ step }) => step === index));
+function preventedOf({ plan, report: { faults, isAborted } }: PlanResult): readonly string[] {
+  const unreached = parseFaultPlan(plan).steps.filter(
+    ({ action, index }) => eachIn(action).length === 0 && !faults.some(({ step }) => step === index),
+  );
   return [
     ...faults.flatMap(({ fault, prevented }) => (prevented === null ? [] : [`${fault}: ${prevented}`])),
     ...unreached.map(({ fault, index }) => `${fault}: the load ended before steps[${index}] was due`),
+    ...(isAborted && hasTurns(plan) ? ['the turns that were left when the load ended. Leave out seconds'] : []),
   ];
 }

@@ -47,9 +47,9 @@ export function createOnce(api: ApiClient, body: NewObject, timeoutMs: number): 
 }
 
 /**
- * Runs the clients until the time is over, an operation that began after that has succeeded in each region, and all
- * have their replies. So an outage is measured to its end. Each client uses the nearest master that responds, and its
- * messages travel as long as those between the regions. Rejects with an error that no cluster causes.
+ * Runs each client until the time is over, one of its operations that began after that has succeeded, and it has all
+ * its replies. So an outage is measured to its end. A client uses the nearest master that responds, and its messages
+ * travel as long as those between the regions. Rejects with an error that no cluster causes.
  *
  * The default load keeps its rate, whether replies come or not. A workload does one operation after another, so the
  * operations that an outage keeps it from count as failed. Otherwise the longest waits would give the fewest failures.
@@ -64,16 +64,16 @@ export async function runLoad(
   const source = new Random(seed, 'clients');
   const operations = Object.fromEntries(clients.map((region): [string, Operation[]] => [region, []]));
   const failures: FailedOperation[] = [];
-  const servedAtMs = new Map<string, number>();
-  const measure = async (region: string, run: () => Promise<unknown>): Promise<Attempt<unknown>> => {
+  const servedAtMs = new Map<number, number>();
+  const measure = async (region: string, client: number, run: () => Promise<unknown>): Promise<Attempt<unknown>> => {
     const beganMs = whole.nowMs();
     const outcome = await attempt(run);
     if (outcome.type === 'failed') throw outcome.error;
-    const operation = { atMs: beganMs - startMs, ms: whole.nowMs() - beganMs };
+    const operation = { client, atMs: beganMs - startMs, ms: whole.nowMs() - beganMs };
     const isDone = outcome.type === 'done';
     if (isDone) operations[region]?.push(operation);
     else failures.push({ ...operation, isUnclear: outcome.type === 'unclear', region });
-    if (isDone && operation.atMs >= lastedMs()) servedAtMs.set(region, whole.nowMs());
+    if (isDone && operation.atMs >= lastedMs()) servedAtMs.set(client, whole.nowMs());
     for (const missed of workload === undefined ? [] : missedOperations(operation, isDone, load))
       failures.push({ ...missed, isUnclear: false, region });
     onOperation(`clients${inRegion(region)}`, operation.ms, drawnEnd(outcome));
@@ -83,12 +83,12 @@ export async function runLoad(
     const delayMs = (path: string): number => delayBetween(regions(), region, whole.inspection.homeOf(path));
     const location = { site: region, delayMs, number: client, timeoutMs };
     const { cluster, close } = whole.inspection.openClient({ location });
-    const endMs = (): number => servedAtMs.get(region) ?? startMs + lastedMs() + overtimeMs;
+    const endMs = (): number => servedAtMs.get(client) ?? startMs + lastedMs() + overtimeMs;
     const random = source.fork(`client ${client}`);
     const writes: Promise<unknown>[] = [];
     const operate = async (): Promise<Pick<Attempt<unknown>, 'type'>> => {
       if (workload)
-        return measure(region, () =>
+        return measure(region, client, () =>
           workload({
             cluster,
             client,
@@ -97,7 +97,7 @@ export async function runLoad(
             record: <Reply>(_call: object, run: () => Promise<Reply>) => run(),
           }),
         );
-      const write = measure(region, () => createOnce(cluster.api, note, timeoutMs));
+      const write = measure(region, client, () => createOnce(cluster.api, note, timeoutMs));
       writes.push(write);
       if (rate === Infinity) await write;
       return { type: 'done' };

@@ -80,7 +80,10 @@ export interface DesignOptions {
   readonly regions?: DesignRegions;
   /** The operation that each client runs in a loop. Default: create a ConfigMap through the API, without retries. */
   readonly workload?: OwnWorkload;
-  /** The number of clients in each region. Default: 10 in each, or 1 if `faults` hits each master or site in turn. */
+  /**
+   * The number of clients in each region. Default: 10 in each. If `faults` hits each master or site in turn, it is the
+   * largest number of masters that a design has in one region.
+   */
   readonly clients?: Readonly<Record<string, number>>;
   /** Operations per second for each client. Default: 10. */
   readonly rate?: number;

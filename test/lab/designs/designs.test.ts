@@ -74,7 +74,9 @@ test('a row has the median of all seeds, an interval, the worst outage and what 
       sites: [],
     },
   ]);
-  expect(report.text).toMatch(/one <b> +0\.20 \[0\.10–0\.30\] s +0\.30 s /);
+  expect(report.text).toMatch(
+    /one <b> +0\.20 \[0\.10–0\.30\] s +0\.30 s [^]*kill leader +0\.20 \/ 0\.30 s +0\.20 \/ 0\.30 s /,
+  );
   expect(report.text).toMatch(/one <b> +in eu +during +11\.0 \[10\.0–12\.0\] /);
   expect(report.text).toContain(' master-1 (2), master-2 (1)');
   expect(report.text).toContain('In brackets: the range of the runs.');
@@ -94,6 +96,14 @@ test('an operation that a fault interrupts is during it, and an outage belongs t
     'after 0',
   ]);
   expect(row.faults.map(({ withoutService }) => withoutService.median)).toEqual([100, 500]);
+});
+
+test('a client that is served does not hide the outage of its neighbour', () => {
+  const eu = [0, 1].flatMap((client) =>
+    Array.from({ length: 10 }, (_, index) => ({ client, atMs: index * 100, ms: 1 })),
+  );
+  const [row] = new DesignReport(['one'], [{ ...run('one', 1, 10), operations: { eu: eu.toSpliced(2, 5) } }]).rows();
+  expect([row.withoutService.median, row.withoutServiceIn['eu'].median]).toEqual([100, 600]);
 });
 
 test('the text fits into 120 columns, and loses no region', () => {

@@ -23,7 +23,9 @@ export function designsPage(
   experiment: Experiment,
 ): ReportPage {
   const designs = rows.map(({ design }) => design);
-  const { outages, local, latencies, elections } = measuresOf(rows, runs);
+  const { downtime, local, failures, latencies, elections } = measuresOf(rows, runs);
+  // A design that serves one region and no other has no downtime for all clients together.
+  const outages = [...(local.length > 1 ? local : [downtime]), failures];
   // Without trouble, the downtime is only the pause between two operations.
   const hasTrouble = runs.some(({ faults, failed }) => faults.length > 0 || failed > 0);
   const tables = designTables(rows).flatMap(({ label, heading, table }): readonly Block[] => [
@@ -33,7 +35,7 @@ export function designsPage(
   const figures: ReportSection = {
     title: 'Figures',
     blocks: [
-      intervalCharts([...outages, ...local, ...latencies.flat(), elections]),
+      intervalCharts([downtime, ...local, failures, ...latencies.flat(), elections]),
       ...tables,
       { type: 'note', text: tableLegend(runs) },
     ],
@@ -68,9 +70,10 @@ function warningsOf({ design, unusableRuns, withoutServiceIn }: DesignRow): read
 }
 
 interface Measures {
-  readonly outages: readonly Measure[];
-  /** The downtime in each region, if there are several. */
+  readonly downtime: Measure;
+  /** The downtime in each region. */
   readonly local: readonly Measure[];
+  readonly failures: Measure;
   /** For each phase that has operations, the latency in each region. */
   readonly latencies: readonly (readonly Measure[])[];
   readonly elections: Measure;
@@ -94,14 +97,12 @@ function measuresOf(rows: readonly DesignRow[], runs: readonly DesignRun[]): Mea
     return measure(name, 'ms', (row) => row.phases.find(isMeant)?.latency?.p50.median);
   };
   const measured = phases.filter((phase) => rows.some((row) => row.phases.some((own) => own.phase === phase)));
+  const downtimeIn = (region: string): Measure =>
+    measure(`downtime${inRegion(region) || ' for one client'}`, 'ms', (row) => row.withoutServiceIn[region]?.median);
   return {
-    outages: [
-      measure('downtime', 'ms', ({ withoutService }) => withoutService.median),
-      measure('failure count', 'failed operations per run', ({ failed }) => failed.median),
-    ],
-    local: (regions.length > 1 ? regions : []).map((region) =>
-      measure(`downtime${inRegion(region)}`, 'ms', ({ withoutServiceIn }) => withoutServiceIn[region]?.median),
-    ),
+    downtime: measure('downtime', 'ms', ({ withoutService }) => withoutService.median),
+    local: regions.map(downtimeIn),
+    failures: measure('failure count', 'failed operations per run', ({ failed }) => failed.median),
     latencies: measured.map((phase) => regions.map((region) => latencyIn(region, phase))),
     elections: measure('spurious elections', 'elections per run', (row) => row.needlessElections.median),
   };

@@ -1,11 +1,13 @@
-/**
- * Finds the times without service in a run of `compare`: for all clients, for those of one region, and for one fault.
- */
-import type { DesignFault, DesignRun } from './run.ts';
+/** Finds the times without service in a run of `compare`: for all clients together, for each one, and for one fault. */
+import { groupBy } from '../../common/core/collections.ts';
+import { quantile } from '../../reports/core/statistics.ts';
+import type { DesignFault, DesignRun, Operation } from './run.ts';
 
 /** The time between two successes. */
 export interface Gap {
   readonly fromMs: number;
+  /** When the second success was overdue, or else when it came. A fault that is over by then has not caused the gap. */
+  readonly overdueMs: number;
   readonly untilMs: number;
   /** True if the clients gave up before the second success. */
   readonly isOpen: boolean;
@@ -17,22 +19,44 @@ export interface RunDowntime {
   readonly isAtLeast: boolean;
 }
 
-type Operations = Pick<DesignRun, 'operations' | 'lastedMs' | 'untilMs'>;
+type Load = Pick<DesignRun, 'operations' | 'failures' | 'lastedMs' | 'untilMs'>;
 
-/** Returns the gaps of the clients of one region, or of all clients. */
-export function gapsOf({ operations, lastedMs, untilMs = lastedMs }: Operations, region?: string): readonly Gap[] {
-  const all = region === undefined ? Object.values(operations).flat() : (operations[region] ?? []);
-  // The clients of a region stop after their first success in the overtime, so what follows is no outage.
-  const overtime = all.filter(({ atMs }) => atMs >= lastedMs);
+/** A success is overdue after twice the usual time between two, and after this time at the latest. */
+const patienceMaxMs = 1_000;
+
+/** Returns the gaps in which no client had a success. */
+export function gapsOf(load: Load): readonly Gap[] {
+  return gapsBetween(Object.values(load.operations).flat(), load);
+}
+
+/** Returns the gaps of each client of a region. One with a healthy master must not hide the outage of another one. */
+export function gapsIn(region: string, load: Load): readonly Gap[] {
+  const successes = groupBy(load.operations[region] ?? [], ({ client }) => client);
+  const failed = (load.failures ?? []).flatMap((failure) => (failure.region === region ? failure.client : []));
+  const clients = [...new Set([...successes.keys(), ...failed])];
+  if (clients.length === 0) return gapsBetween([], load);
+  return clients.flatMap((client) => gapsBetween(successes.get(client) ?? [], load));
+}
+
+function gapsBetween(successes: readonly Operation[], { lastedMs, untilMs = lastedMs }: Load): readonly Gap[] {
+  // A client stops after its first success in the overtime, so what follows is no outage.
+  const overtime = successes.filter(({ atMs }) => atMs >= lastedMs);
   const endMs = overtime.reduce((least, { atMs, ms }) => Math.min(least, atMs + ms), untilMs);
-  const ends = all.map(({ atMs, ms }) => atMs + ms).filter((atMs) => atMs < endMs);
+  const ends = successes.map(({ atMs, ms }) => atMs + ms).filter((atMs) => atMs < endMs);
   // No operation can succeed before the shortest latency has passed, so that time is no outage.
-  const firstMs = all.length === 0 ? 0 : all.reduce((least, { ms }) => Math.min(least, ms), endMs);
+  const firstMs = successes.length === 0 ? 0 : successes.reduce((least, { ms }) => Math.min(least, ms), endMs);
   const moments = [firstMs, ...ends.toSorted((one, other) => one - other), endMs];
+  const spans = moments.slice(1).map((moment, index) => ({ fromMs: moments[index] ?? 0, untilMs: moment }));
+  const usualMs = quantile(
+    spans.map((span) => span.untilMs - span.fromMs),
+    0.5,
+  );
   const isUnserved = untilMs > lastedMs && overtime.length === 0;
-  return moments.slice(1).map((moment, index) => {
-    return { fromMs: moments[index] ?? 0, untilMs: moment, isOpen: isUnserved && index === moments.length - 2 };
-  });
+  return spans.map((span, index) => ({
+    overdueMs: Math.min(span.fromMs + Math.min(2 * usualMs, patienceMaxMs), span.untilMs),
+    isOpen: isUnserved && index === spans.length - 1,
+    ...span,
+  }));
 }
 
 export function longestOf(gaps: readonly Gap[]): RunDowntime {
@@ -40,13 +64,17 @@ export function longestOf(gaps: readonly Gap[]): RunDowntime {
   return { ms, isAtLeast: gaps.some(({ isOpen }) => isOpen) };
 }
 
-/** Returns when the next fault begins after this one has ended. What happens until then is a result of this one. */
-export function aftermathEndMs({ untilMs }: DesignFault, faults: readonly DesignFault[]): number {
-  return faults.reduce((least, { fromMs }) => (fromMs > untilMs ? Math.min(least, fromMs) : least), Infinity);
+/** Returns when a fault is over and the next one has begun. What happens until then is a result of this one. */
+export function aftermathEndMs(fault: DesignFault, faults: readonly DesignFault[]): number {
+  const nextMs = faults.reduce(
+    (least, { fromMs }) => (fromMs > fault.fromMs ? Math.min(least, fromMs) : least),
+    Infinity,
+  );
+  return Math.max(fault.untilMs, nextMs);
 }
 
-/** Returns the gaps that overlap a fault, and those that are over before the next fault begins. */
+/** Returns the gaps that a fault can have caused. */
 export function gapsAround(fault: DesignFault, faults: readonly DesignFault[], gaps: readonly Gap[]): readonly Gap[] {
   const endMs = aftermathEndMs(fault, faults);
-  return gaps.filter(({ fromMs, untilMs }) => untilMs > fault.fromMs && (fromMs <= fault.untilMs || untilMs <= endMs));
+  return gaps.filter(({ overdueMs, untilMs }) => untilMs > fault.fromMs && overdueMs <= endMs);
 }

@@ -5,7 +5,7 @@
 
 import { groupBy } from '../../common/core/collections.ts';
 import { medianInterval, quantile } from '../../reports/core/statistics.ts';
-import { aftermathEndMs, type Gap, gapsAround, gapsOf, longestOf, type RunDowntime } from './downtime.ts';
+import { aftermathEndMs, type Gap, gapsAround, gapsIn, gapsOf, longestOf, type RunDowntime } from './downtime.ts';
 import { type Phase, phaseOf, phases } from './phases.ts';
 import type { DesignFault, DesignRun, MasterSite, Operation } from './run.ts';
 
@@ -33,7 +33,7 @@ export interface DowntimeFigures {
     /** True if the service had not returned in some run when the clients gave up, so the true figures are higher. */
     readonly isAtLeast: boolean;
   };
-  /** The same for the clients of each region. */
+  /** For each region, the same for the one client there that has waited longest. */
   readonly withoutServiceIn: Readonly<Record<string, DowntimeFigures['withoutService']>>;
 }
 
@@ -51,10 +51,11 @@ export interface PhaseRow {
 /** What one fault has caused until the next one began. If a run repeats the fault, its longest downtime counts. */
 export interface FaultRow extends DowntimeFigures, Pick<DesignFault, 'name'> {
   /**
-   * The leader of the store when the fault began, and the last one before the next fault, with the number of times
-   * that this happened. The most frequent is first. `from` and `to` are equal if the leader stayed.
+   * The leader of the store when the fault began, and the last one before the next fault, with the number of times that
+   * this happened. The most frequent is first. `from` and `to` are equal if the leader stayed, and `to` is null if the
+   * service had not returned by then.
    */
-  readonly leaders: readonly { readonly from: string; readonly to: string; readonly times: number }[];
+  readonly leaders: readonly { readonly from: string; readonly to: string | null; readonly times: number }[];
 }
 
 /** A row of the table. All times are milliseconds. */
@@ -95,7 +96,7 @@ export function figureOf(values: readonly number[]): Figure {
 /** Returns the row of one design. There must be at least one run. */
 export function rowOf(design: string, runs: readonly DesignRun[]): DesignRow {
   const regions = Object.keys(runs[0]?.operations ?? {});
-  const measured = runs.map((run) => ({ run, all: gapsOf(run), byRegion: regions.map((each) => gapsOf(run, each)) }));
+  const measured = runs.map((run) => ({ run, all: gapsOf(run), byRegion: regions.map((each) => gapsIn(each, run)) }));
   const notReady = runs.flatMap(({ notReadyNodes }) => notReadyNodes ?? []);
   return {
     design,
@@ -152,8 +153,8 @@ function downtimesOf(
   measured: readonly MeasuredRun[],
   select: (run: DesignRun, gaps: readonly Gap[]) => readonly Gap[],
 ): DowntimeFigures {
-  const figures = (gapsIn: (each: MeasuredRun) => readonly Gap[]): DowntimeFigures['withoutService'] => {
-    const downtimes: readonly RunDowntime[] = measured.map((each) => longestOf(select(each.run, gapsIn(each))));
+  const figures = (gapsFrom: (each: MeasuredRun) => readonly Gap[]): DowntimeFigures['withoutService'] => {
+    const downtimes: readonly RunDowntime[] = measured.map((each) => longestOf(select(each.run, gapsFrom(each))));
     const times = downtimes.map(({ ms }) => ms);
     return { ...figureOf(times), worst: Math.max(...times), isAtLeast: downtimes.some(({ isAtLeast }) => isAtLeast) };
   };
@@ -167,7 +168,7 @@ function faultRowsOf(measured: readonly MeasuredRun[]): readonly FaultRow[] {
   return Array.from(names, (name) => {
     const named = ({ faults }: DesignRun): readonly DesignFault[] => faults.filter((fault) => fault.name === name);
     const hit = measured.filter(({ run }) => named(run).length > 0);
-    const moves = hit.flatMap(({ run }) => named(run).flatMap((fault) => leaderMove(run, fault) ?? []));
+    const moves = hit.flatMap((each) => named(each.run).flatMap((fault) => leaderMove(each, fault) ?? []));
     const counted = [...groupBy(moves, ({ from, to }) => `${from}\n${to}`).values()];
     const leaders = counted.flatMap(([move, ...rest]) => (move ? { ...move, times: rest.length + 1 } : []));
     return {
@@ -179,12 +180,16 @@ function faultRowsOf(measured: readonly MeasuredRun[]): readonly FaultRow[] {
 }
 
 function leaderMove(
-  { leaders = [], faults }: DesignRun,
+  { run: { leaders = [], faults }, all }: MeasuredRun,
   fault: DesignFault,
-): { readonly from: string; readonly to: string } | null {
-  const [from, to] = [fault.fromMs, aftermathEndMs(fault, faults)].map((timeMs) => {
+): Omit<FaultRow['leaders'][number], 'times'> | null {
+  const endMs = aftermathEndMs(fault, faults);
+  const [from, to] = [fault.fromMs, endMs].map((timeMs) => {
     const leader = leaders.findLast(({ atMs }, index) => index === 0 || atMs < timeMs);
     return leader?.region === undefined ? leader?.master : `${leader.master} in ${leader.region}`;
   });
-  return from === undefined || to === undefined ? null : { from, to };
+  if (from === undefined || to === undefined) return null;
+  // A leader that has died reports nothing.
+  const isUnserved = gapsAround(fault, faults, all).some(({ untilMs, isOpen }) => isOpen || untilMs > endMs);
+  return { from, to: isUnserved && from === to ? null : to };
 }

@@ -7,6 +7,8 @@ import type { Regions } from './regions.ts';
 
 /** A successful client operation. */
 export interface Operation {
+  /** The number of its client. */
+  readonly client: number;
   /** When it began, in milliseconds since the start of the load. */
   readonly atMs: number;
   readonly ms: number;
@@ -48,7 +50,7 @@ export interface DesignRun {
   /** The length of the load, in milliseconds. */
   readonly lastedMs: number;
   /**
-   * When the last client stopped. After `lastedMs`, the clients of each region go on until one more operation has
+   * When the last client stopped. After `lastedMs`, each client goes on until one more of its operations has
    * succeeded, for up to a minute.
    */
   readonly untilMs?: number;
@@ -119,12 +121,12 @@ export function masterSites(
 
 /** Returns the operations that were due while a client waited for this one, and that it could not begin in time. */
 export function missedOperations(
-  { atMs, ms }: Operation,
+  { client, atMs, ms }: Operation,
   hasSucceeded: boolean,
   { rate, timeoutMs }: { readonly rate: number; readonly timeoutMs: number },
 ): readonly Operation[] {
   if (rate === Infinity || (hasSucceeded && ms <= timeoutMs)) return [];
   const everyMs = 1_000 / rate;
   const length = Math.floor(ms / everyMs) - 1;
-  return Array.from({ length }, (_, index) => ({ atMs: atMs + (index + 1) * everyMs, ms: 0 }));
+  return Array.from({ length }, (_, index) => ({ client, atMs: atMs + (index + 1) * everyMs, ms: 0 }));
 }

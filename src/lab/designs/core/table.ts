@@ -18,6 +18,7 @@ export interface LabelledTable {
   readonly keys: number;
 }
 
+type Downtime = DowntimeFigures['withoutService'];
 type OfDesign<Row> = Row & Pick<DesignRow, 'design'>;
 
 const name: Column<Pick<DesignRow, 'design'>> = ['Design', ({ design }) => design];
@@ -29,7 +30,7 @@ export function designTables(rows: readonly DesignRow[]): readonly LabelledTable
   const regions = Object.keys(rows[0]?.latency ?? {});
   const ofFaults = rows.map(({ design, faults }): LabelledTable => {
     const label = `Downtime by fault, for ${design}`;
-    return { label, heading: `${label}:`, keys: 1, table: faultsTable(faults, regions) };
+    return { label, heading: `${label} (median / worst run):`, keys: 1, table: faultsTable(faults, regions) };
   });
   const phases = rows.flatMap(({ design, phases: own }) => own.map((phase) => ({ design, ...phase })));
   return [
@@ -47,9 +48,13 @@ export function designTables(rows: readonly DesignRow[]): readonly LabelledTable
 }
 
 function availabilityTable(rows: readonly DesignRow[], regions: readonly string[]): Table {
+  const worst: Column<DowntimeFigures> = [
+    'Max',
+    ({ withoutService }) => `${boundOf(withoutService)}${secondsText(withoutService.worst, 2)}`,
+  ];
   return tableOf<DesignRow>(rows, [
     name,
-    ...downtimeColumns(regions, (downtime) => figureText(downtime, 2, 1_000)),
+    ...downtimeColumns(regions, (downtime) => figureText(downtime, 2, 1_000)).toSpliced(1, 0, worst),
     ['Failed (indeterminate)', ({ failed, unclear }) => `${failed.median.toFixed(0)} (${unclear.median.toFixed(0)})`],
     ['Spurious elections', ({ needlessElections }) => figureText(needlessElections, 0)],
     ['Lost Leases', ({ lostLeases }) => figureText(lostLeases, 0)],
@@ -60,37 +65,38 @@ function availabilityTable(rows: readonly DesignRow[], regions: readonly string[
   ]);
 }
 
-/** There are many rows, so they have no intervals. */
+/** The place of the leader differs between runs, so the worst run tells more than an interval. */
 function faultsTable(faults: readonly FaultRow[], regions: readonly string[]): Table {
+  const numberOf = ({ median, worst }: Downtime): string =>
+    [...new Set([median, worst].map((ms) => (ms / 1_000).toFixed(2)))].join(' / ');
   return tableOf<FaultRow>(faults, [
     ['Fault', (fault) => fault.name],
-    ...downtimeColumns(regions, ({ median }) => (median / 1_000).toFixed(2)),
+    ...downtimeColumns(regions, numberOf),
     ['New leader', leadersText],
   ]);
 }
 
 function downtimeColumns(
   regions: readonly string[],
-  numberOf: (downtime: Figure) => string,
+  numberOf: (downtime: Downtime) => string,
 ): readonly Column<DowntimeFigures>[] {
-  const bound = (isAtLeast: boolean): string => (isAtLeast ? 'at least ' : '');
-  const textOf = (downtime: DowntimeFigures['withoutService'] | undefined): string =>
-    downtime === undefined ? '-' : `${bound(downtime.isAtLeast)}${numberOf(downtime)} s`;
+  const textOf = (downtime: Downtime | undefined): string =>
+    downtime === undefined ? '-' : `${boundOf(downtime)}${numberOf(downtime)} s`;
   const ofRegion = (region: string): Column<DowntimeFigures> => [
-    `In ${region}`,
+    region === onlyRegion ? 'For one client' : `In ${region}`,
     ({ withoutServiceIn }) => textOf(withoutServiceIn[region]),
   ];
-  return [
-    ['Downtime', ({ withoutService }) => textOf(withoutService)],
-    ['Max', ({ withoutService: { worst, isAtLeast } }) => `${bound(isAtLeast)}${secondsText(worst, 2)}`],
-    ...(regions.length > 1 ? regions.map(ofRegion) : []),
-  ];
+  return [['Downtime', ({ withoutService }) => textOf(withoutService)], ...regions.map(ofRegion)];
+}
+
+function boundOf({ isAtLeast }: Downtime): string {
+  return isAtLeast ? 'at least ' : '';
 }
 
 /** With regions, a master's number matters less than its region. */
 function leadersText({ leaders }: FaultRow): string {
   const placeOf = (leader: string): string => leader.replace(/^\S+ in /, '');
-  const groups = groupBy(leaders, ({ from, to }) => (from === to ? 'same' : placeOf(to)));
+  const groups = groupBy(leaders, ({ from, to }) => (from === to ? 'same' : placeOf(to ?? 'unknown')));
   const counted = Array.from(groups, ([text, own]) => ({
     text,
     times: own.reduce((sum, { times }) => sum + times, 0),
@@ -141,9 +147,8 @@ function when<Row>(areShown: boolean, ...columns: readonly Column<Row>[]): reado
 /** Explains the figures and their intervals. */
 export function tableLegend(runs: readonly DesignRun[]): string {
   const seeds = new Set(runs.map(({ seed }) => seed)).size;
-  const hasRegions = Object.keys(runs[0]?.operations ?? {}).length > 1;
-  const own = hasRegions ? ' "In" a region, it counts only the clients there.' : '';
-  const figures = `Downtime is the longest gap between successful operations of any clients.${own} Figures are medians of ${countText(seeds, 'run')}, and "Max" is the worst run.`;
+  const own = Object.hasOwn(runs[0]?.operations ?? {}, onlyRegion) ? '"For one client"' : '"In" a region';
+  const figures = `Downtime is the longest time in which no client had a success. ${own}, it is the longest wait of any single client.\nFigures are medians of ${countText(seeds, 'run')}, and "Max" is the worst run.`;
   if (seeds < 2) return `${figures}\nOne run does not show the variance. Use more seeds to compare designs.`;
   if (seeds < confidentSamples)
     return `${figures}\nIn brackets: the range of the runs. A 95% confidence interval needs at least ${confidentSamples} seeds.`;

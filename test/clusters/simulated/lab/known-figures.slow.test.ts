@@ -40,9 +40,7 @@ test('without a fault, a known delay is the latency, and no downtime', async () 
     },
   ]);
   expect(report.runs[0]?.operations['here']?.filter(({ atMs }) => atMs < 2_950)).toHaveLength(30);
-  expect(report.text).toMatch(
-    /far +0\.1\d s +0\.1\d s +0 \(0\) +0 +0\n[^]*far +3\d\d +3\d\d [^]*far +\S+ +1 master down$/,
-  );
+  expect(report.text).toMatch(/far( +0\.1\d s){3} +0 \(0\) +0 +0\n[^]*far +3\d\d +3\d\d [^]*far +\S+ +1 master down$/);
 });
 
 test('a majority that is lost for four seconds costs that time, and the writes that cannot wait for it', async () => {

@@ -53,3 +53,15 @@ test('a request that finds no API server is drawn as failed', async () => {
   await expect(cluster.api.get('namespace/default', { timeoutMs: 100 })).rejects.toThrow('no API server');
   expect(timeline.toSvg()).toMatch(/class="failed"[^>]*><title>no API server is running</);
 });
+
+test('a fork knows the holders, and hundreds of other locks do not hide two of them', async () => {
+  await using original = await Cluster.start({ masters: 3, kubernetes: false, simulated: { seed: 1 } });
+  await original.spawn('one', holder, { member: 'master-1' });
+  await original.sleep(500);
+  await using cluster = await original.fork();
+  using timeline = new Timeline(cluster);
+  for (let index = 0; index < 205; index += 1) await (await cluster.acquireLock(`job-${index}`)).release();
+  await cluster.spawn('two', holder, { member: 'master-2' });
+  await cluster.faults.run({ steps: [{ pause: 'master-1', for: '5s' }] });
+  expect(holdersIn(timeline)['lock "primary"'].slice(0, 2)).toEqual(['one', 'one and two']);
+});

@@ -141,11 +141,40 @@ test('each-failure has a row for each master and site, and says where the leader
   const cut = lopsided.faults.find(({ name }) => name === 'isolate site a')?.withoutServiceIn;
   expect(Object.values(cut).map(({ median }) => median > 9_000)).toEqual([false, true, true]);
   expect(spread.faults[0].leaders).toEqual([{ from: masters[0], to: expect.stringMatching(/in [bc]$/), times: 1 }]);
-  expect(report.text).toMatch(/for spread:\n.*NEW LEADER\nkill master-0 in a .* [bc]\n/);
+  expect(report.text).toMatch(/for spread .*\n.*NEW LEADER\nkill master-0 in a .* [bc]\n/);
   expect(report.text).not.toMatch(/same faults|No effect|.{121}/);
 });
 
-test('each-failure needs no sites', async () => {
+test('a fault gets no blame for the next one, and two steps with the same words have two rows', async () => {
+  const steps = [
+    { at: '1s', for: '1s', slowDisk: 'follower', by: '1ms' },
+    { at: '2s', for: '200ms', kill: 'every master' },
+    { at: '5s', for: '1h', kill: 'every master' },
+  ];
+  const { faults } = (await reportOf({}, {}, { faults: { steps }, rate: 5 })).rows()[0];
+  expect(faults.map(({ name, withoutService }) => [name, withoutService.worst])).toEqual([
+    ['slowDisk follower', expect.toSatisfy((ms) => ms < 300)],
+    ['kill every master, at 2s, for 200ms', expect.toSatisfy((ms) => ms > 300 && ms < 3_000)],
+    ['kill every master, at 5s, for 1h', expect.toSatisfy((ms) => ms > 60_000)],
+  ]);
+  expect(faults.map(({ leaders }) => leaders[0].to)).toEqual(['master-0 in a', expect.any(String), null]);
+});
+
+test('the page does not recommend a design for the one site that it serves', async () => {
+  const faults = { steps: [{ at: '1s', isolate: 'site a', for: '4s' }] };
+  const designs = { spread: bare, lopsided: { ...bare, sites: ['a', 'a', 'b'] } };
+  const { result } = pageOf(await compare(designs, { ...options, faults, seconds: 6 }));
+  expect(result).toMatch(/“spread” has the lowest downtime in b .* downtime in c/);
+});
+
+test('turns for which the load is too short are reported', async () => {
+  const report = await reportOf({ kill: 'each site', every: '2s', for: '1s' }, {}, { seconds: 4 });
+  expect(report.text).toContain('the turns that were left when the load ended');
+});
+
+test('each-failure needs no sites, and each master has a client that it costs time', async () => {
   const report = await compare({ bare }, { workload, rate: 1, seeds: 1, faults: readyFaultPlans['each-failure'] });
   expect(report.runs).toMatchObject([{ faults: { length: 6 }, prevented: [] }]);
+  const cuts = report.rows()[0].faults.slice(3);
+  expect(cuts.map(({ withoutServiceIn }) => withoutServiceIn['here'].median > 1_200)).toEqual([true, true, true]);
 });

@@ -17,6 +17,7 @@ const lanesMax = 200;
 
 export class LaneBuilder {
   readonly #lanes = new Map<string, Omit<Lane, 'states'> & { states: LaneState[] }>();
+  readonly #locks = new Set<string>();
   #showsApiServers = false;
 
   /** API servers need lanes only if those of their masters do not tell their states. */
@@ -52,6 +53,8 @@ export class LaneBuilder {
     const count = this.#lanes.get(title)?.states.length ?? 0;
     if (count >= holdsMax) return this.#note('lock', title, { atMs, look: 'absent', text: 'not recorded' });
     if (holders.length === 0) return count === 0 ? undefined : this.#note('lock', title, { atMs, ...free });
+    if (count === 0 && !this.#makeRoomForLock()) return;
+    this.#locks.add(title);
     if (count === 0 && atMs > 0) this.#note('lock', title, { atMs: 0, ...free });
     const look = holders.length === 1 ? 'held' : 'contested';
     this.#note('lock', title, {
@@ -91,6 +94,7 @@ export class LaneBuilder {
     for (const [key, lane] of this.#lanes) {
       lane.states = since(lane.states);
       if (lane.states.every(({ look }) => look === 'absent')) this.#lanes.delete(key);
+      if (!this.#lanes.has(key)) this.#locks.delete(key);
     }
   }
 
@@ -106,9 +110,20 @@ export class LaneBuilder {
     });
   }
 
+  /** If there are too many locks, forgets the quietest one that is free and has never had several holders. */
+  #makeRoomForLock(): boolean {
+    if (this.#locks.size < lanesMax) return true;
+    const lanes = [...this.#locks].flatMap((title) => this.#lanes.get(title) ?? []);
+    const free = lanes.filter(({ states }) => states.at(-1)?.look === 'free');
+    const dull = free
+      .toSorted((one, other) => one.states.length - other.states.length)
+      .find(({ states }) => !states.some(isContested));
+    return dull !== undefined && this.#lanes.delete(dull.name) && this.#locks.delete(dull.name);
+  }
+
   #note(type: Lane['type'], name: string, state: LaneState, key = name): void {
-    const isOfUser = type === 'lock' || type === 'workload' || type === 'target';
-    const isLeftOut = state.look === 'absent' || (isOfUser && this.#lanes.size >= lanesMax);
+    const isFull = this.#lanes.size - this.#locks.size >= lanesMax;
+    const isLeftOut = state.look === 'absent' || ((type === 'workload' || type === 'target') && isFull);
     if (isLeftOut && !this.#lanes.has(key)) return;
     const lane = this.#lanes.get(key) ?? { type, name, states: [] };
     this.#lanes.set(key, lane);
