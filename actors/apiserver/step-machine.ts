@@ -207,12 +207,13 @@ function started({ environment, upkeep }: ApiServerState): readonly Effect[] {
   ];
 }
 
-/** Applies new arguments. Only the lists of replicas and of API servers can change. */
+/** Applies new arguments. Only the replicas and the list of API servers can change. */
 function reconfigured(
   { environment, upkeep }: ApiServerState,
-  { replicas, peers = [] }: ApiServerSettings,
+  { replicas, peers = [], hasOnlyLearner = false }: ApiServerSettings,
 ): readonly Effect[] {
   environment.peers = peers;
+  environment.hasOnlyLearner = hasOnlyLearner;
   const former = environment.replicas.paths;
   environment.replicas.replace(replicas);
   const added = replicas.filter((path) => !former.includes(path)).map((path): Effect => ({ type: 'watch', path }));

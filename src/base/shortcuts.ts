@@ -70,8 +70,16 @@ export const shortcutTable = {
     real: 'TCP delivers a request if the partition ends in time. Between masters, each lost packet costs 200 ms.',
   },
   quickShutdown: {
-    taken: 'A replica that is restarted gracefully returns at once.',
-    real: 'It is away for 8 s if API servers watch it, because etcd waits that long for their watches to end.',
+    taken: 'A replica or an API server that is restarted gracefully returns at once.',
+    real: 'It waits for its open watches, so a replica is away for 8 s, and an API server for 60 s.',
+  },
+  plannedRemoval: {
+    taken: 'The store leader transfers its leadership before it is removed.',
+    real: 'Its followers wait for their election timeouts, and the writes of that time fail.',
+  },
+  servingLearner: {
+    taken: 'A learner serves all requests, and so does its API server.',
+    real: 'Clients avoid a learner. An API server that has no other replica fails its requests, and keeps exiting.',
   },
   informedBalancer: {
     taken: 'The cluster endpoint routes to the store leader, and drops a dead master immediately.',

@@ -59,7 +59,7 @@ export interface ClusterView {
   readonly folder: string;
   readonly roster: Pick<
     MemberList,
-    'members' | 'present' | 'replicas' | 'withPart' | 'voters' | 'has' | 'optionsOf' | 'beganAsLearner'
+    'members' | 'present' | 'replicas' | 'withPart' | 'voters' | 'learners' | 'has' | 'optionsOf' | 'beganAsLearner'
   >;
   readonly faults: FaultView;
   readonly status: Pick<StatusReader, 'leader' | 'holders' | 'slowMasters' | 'status'>;

@@ -40,6 +40,7 @@ import { compileModule } from '../options/user-module.ts';
 import type { MemberList } from '../topology/member-list.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
 import { findTarget } from '../topology/targets.ts';
+import { workingMasters } from '../topology/working-masters.ts';
 
 export interface SpawnOptions<Args = unknown> extends ChildOptions<Args> {
   /**
@@ -327,15 +328,15 @@ export class SpawnedActors {
   }
 
   #design(name: string, { module, definition, args, supervision, member, thread }: Spawned): ThreadDesign {
-    const { roster, bridge, options } = this.#parts;
+    const { bridge, options } = this.#parts;
     const spawnedArgs = (): ClusterArgs => ({
       modules: [module],
       definition,
       args,
       member,
       supervisor: bridge.path,
-      apiServers: roster.withPart('apiserver').map(apiServerPath),
-      replicas: roster.withPart('store').map(storePath),
+      apiServers: workingMasters(this.#parts, 'apiserver').map(apiServerPath),
+      replicas: workingMasters(this.#parts, 'store').map(storePath),
       electionTimeoutMs: options.timing.raft.electionTicks * options.timing.tickMs,
       roleLeaseSeconds: options.timing.roleLeaseSeconds,
       withoutShortcuts: options.timing.withoutShortcuts,

@@ -12,13 +12,14 @@ import type { Faults } from '../fabric/faults.ts';
 import type { LifecycleQueue } from '../fabric/lifecycle-queue.ts';
 import type { MasterOptions } from '../options/core/control-plane.ts';
 import type { BlueprintOptions } from '../topology/blueprint.ts';
-import { usesOwnReplica } from '../topology/masters.ts';
 import { apiServerPath, gatewayPath, storePath } from '../topology/names.ts';
+import { usesOwnReplica, workingMasters } from '../topology/working-masters.ts';
 
 export interface MemberRestartOptions extends Pick<MasterOptions, 'emulatedVersion'> {
   /**
    * Shuts the components down gracefully, as on SIGTERM: the store leader transfers leadership, and an API server waits
-   * for its `apiServer.shutdownDelayMs` and finishes in-flight requests.
+   * for its `apiServer.shutdownDelayMs` and finishes in-flight requests. With the profile `kubernetes`, an API server
+   * then takes 60 s to exit, and a replica 8 s.
    */
   readonly graceful?: boolean;
 }
@@ -57,26 +58,47 @@ export class GracefulStops {
     return faults.restart(part, { stop: () => this.stop(part), reportedName: name });
   }
 
-  /** Ends the actors of a member or component. */
+  /**
+   * Ends the actors of a member or component. An API server and etcd close their ports at once, and then wait for their
+   * open watches. A replica runs while the API server beside it waits, so that the two waits end together.
+   */
   async stop(name: string): Promise<void> {
-    const { launcher, faults, handOver } = this.#sources;
-    const paths = new Set(faults.partsOf(name));
-    if (paths.has(storePath(memberOf(name)))) await handOver(memberOf(name));
-    const threads = [...launcher.topology.threads.values()];
-    await this.end(threads.map((each) => ({ ...each, actors: each.actors.filter(({ path }) => paths.has(path)) })));
-    const { options, queue } = this.#sources;
-    if (!hasShortcut(options.timing, 'quickShutdown') && this.#leavesWatchers(memberOf(name), paths))
-      await queue.sleep(options.timing.writeTimeoutMs + peerShutdownMs);
+    const { faults, queue, handOver } = this.#sources;
+    const master = memberOf(name);
+    const paths = faults.partsOf(name);
+    const hasReplica = paths.includes(storePath(master));
+    const replicaMs = hasReplica ? this.#replicaWaitMs(master) : 0;
+    const serverMs = paths.includes(apiServerPath(master)) ? this.#serverWaitMs(master) : 0;
+    const early = serverMs === 0 ? [] : paths.filter((path) => path !== storePath(master));
+    if (serverMs > 0) {
+      await this.end(this.#threadsWith(early));
+      await queue.sleep(Math.max(0, serverMs - replicaMs));
+    }
+    if (hasReplica) await handOver(master);
+    await this.end(this.#threadsWith(paths.filter((path) => !early.includes(path))));
+    if (replicaMs > 0) await queue.sleep(replicaMs);
   }
 
-  /** Returns whether the replica of a master is among `paths`, and an API server that uses it is not. */
-  #leavesWatchers(master: string, paths: ReadonlySet<string>): boolean {
-    const { roster, faults } = this.#sources;
-    const users = roster
-      .withPart('apiserver')
-      .filter((each) => each === master || !usesOwnReplica(this.#sources, each));
-    const isWatching = (server: string): boolean => !paths.has(server) && faults.isRunning(server);
-    return paths.has(storePath(master)) && users.map(apiServerPath).some(isWatching);
+  #threadsWith(paths: readonly string[]): readonly ThreadDesign[] {
+    const wanted = new Set(paths);
+    const threads = [...this.#sources.launcher.topology.threads.values()];
+    return threads.map((each) => ({ ...each, actors: each.actors.filter(({ path }) => wanted.has(path)) }));
+  }
+
+  /** Returns how long the replica of a master waits for the watches of the API servers that use it. */
+  #replicaWaitMs(master: string): number {
+    const { options, faults } = this.#sources;
+    if (hasShortcut(options.timing, 'quickShutdown')) return 0;
+    const isUser = (each: string): boolean => each === master || !usesOwnReplica(this.#sources, each);
+    const servers = workingMasters(this.#sources, 'apiserver').filter(isUser).map(apiServerPath);
+    return servers.some((server) => faults.isRunning(server)) ? options.timing.writeTimeoutMs + peerShutdownMs : 0;
+  }
+
+  /** kube-apiserver waits as long as for a request. It always has a watch, if only from the kubelet of its master. */
+  #serverWaitMs(master: string): number {
+    const { options, faults } = this.#sources;
+    if (hasShortcut(options.timing, 'quickShutdown') || !faults.isRunning(apiServerPath(master))) return 0;
+    return Math.min(options.timing.readTimeoutMs, options.apiServer.flags.requestTimeoutMs ?? Infinity);
   }
 
   /** Resolves when the last messages of the actors have arrived, because killing their threads would lose them. */

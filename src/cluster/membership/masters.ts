@@ -22,6 +22,7 @@ import {
   handOverStep,
   joinStep,
   leaderAmong,
+  learnerStep,
   leaveStep,
   lossProblem,
   type MemberStep,
@@ -35,10 +36,12 @@ import type { LifecycleQueue } from '../fabric/lifecycle-queue.ts';
 import { hasPart, type MasterOptions, sizeProblem } from '../options/core/control-plane.ts';
 import { masterProblem, neededParts } from '../options/master-options.ts';
 import { type CheckedOptions, ClusterOptionsError } from '../options/options.ts';
+import { electionAfterRemovalMs } from '../options/timing.ts';
 import type { StatusReader } from '../reports/status.ts';
 import { type MasterDesign } from '../topology/masters.ts';
 import { type MemberList, type NewMaster } from '../topology/member-list.ts';
 import { replicaIdOf, storePath } from '../topology/names.ts';
+import { awaitsPromotion, workingMasters } from '../topology/working-masters.ts';
 import { MembershipError, type MembershipErrorCode } from './membership-error.ts';
 import { notePromotions } from './promotions.ts';
 import type { Refusals } from './refusals.ts';
@@ -127,7 +130,7 @@ export class Masters {
       if (excess !== null) throw new MembershipError('tooMany', excess);
       await this.#assertQuorum();
       const name = await roster.add(master);
-      await this.#join(name, joinTimeoutMs);
+      await this.#join(name);
       emit({ type: 'masterAdded', wallMs: fabric.wallMs(), name });
       this.#finishLater();
       return name;
@@ -192,7 +195,7 @@ export class Masters {
         if (roster.phaseOf(name) === 'abandoned') await this.#finishRemoval(name, leaveTimeoutMs);
         else {
           await roster.set(name, 'leaving');
-          await this.#leave(name, leaveTimeoutMs);
+          await this.#leave(name, leaveTimeoutMs + electionAfterRemovalMs(this.#sources.options.timing));
         }
       } finally {
         this.#finishLater();
@@ -205,7 +208,7 @@ export class Masters {
     return this.change(async () => {
       const { roster, warn } = this.#sources;
       for (const name of roster.in('joining', 'promoting')) {
-        await this.#join(name, joinTimeoutMs).catch((error: Error) => {
+        await this.#join(name).catch((error: Error) => {
           warn('rolling back the join of a master', { master: name, reason: error.message });
         });
       }
@@ -253,8 +256,7 @@ export class Masters {
   }
 
   #assertPartsRemain(name: string): void {
-    const { roster, options } = this.#sources;
-    const last = neededParts(options).find((part) => roster.withPart(part).join() === name);
+    const last = neededParts(this.#sources.options).find((part) => workingMasters(this.#sources, part).join() === name);
     if (last === undefined) return;
     throw new MembershipError('lastMaster', `${name} is the last master with the part ${last}: add another one first`);
   }
@@ -286,9 +288,9 @@ export class Masters {
     );
   }
 
-  async #join(name: string, timeoutMs: number): Promise<void> {
-    const { roster, launcher, status, design, resources } = this.#sources;
-    const deadline = this.#deadline(timeoutMs);
+  async #join(name: string): Promise<void> {
+    const { options, roster, launcher, status, design, resources } = this.#sources;
+    const deadline = this.#deadline(joinTimeoutMs + (options.timing.startupMs ?? 0));
     const what = `${name} to join`;
     const { store, api, control, others } = design(name);
     const nextStep = roster.beganAsLearner(name) ? learnerStep : joinStep;
@@ -309,7 +311,7 @@ export class Masters {
         });
       await this.#start(name, [api, control, ...others]);
       await resources.open(name);
-      if (roster.has(name, 'apiserver'))
+      if (roster.has(name, 'apiserver') && !awaitsPromotion(this.#sources, name, 'apiserver'))
         await this.#until('timeout', what, deadline, async () =>
           (await status.isServing(name)) ? null : 'its API server is not ready',
         );
@@ -390,7 +392,7 @@ export class Masters {
   async #removeReplica(name: string, deadline: Deadline): Promise<void> {
     if (!this.#sources.roster.has(name, 'store')) return;
     const replica = replicaIdOf(name);
-    await this.#changeStore((statuses) => leaveStep(replica, statuses), {
+    await this.#changeStore((statuses) => leaveStep(replica, statuses, this.#sources.options.timing), {
       what: `${name} to leave`,
       deadline,
       isLast: (reply) => reply.type === 'members' && !membersOf(reply.membership).includes(replica),
@@ -473,12 +475,6 @@ export class Masters {
     const { status } = this.#sources;
     return this.#waitingRecoveries > 0 && !(await status.survivors(await status.storeStatuses())).areMajority;
   }
-}
-
-/** Does the same as `joinStep`, but stops before the replica would get a vote. */
-function learnerStep(...given: Parameters<typeof joinStep>): MemberStep {
-  const step = joinStep(...given);
-  return step.type === 'request' && step.request.type === 'memberPromote' ? { type: 'done' } : step;
 }
 
 function pathsOf({ actors }: ThreadDesign): readonly string[] {

@@ -1,6 +1,6 @@
 /** Checks that the options of masters fit each other, and the rest of the cluster. */
 import { checkFeatureSettings } from '../../kubernetes/kinds/features/check-settings.ts';
-import { hasPart, type MasterOptions, type MasterPart, sizeProblem } from './core/control-plane.ts';
+import { hasPart, type MasterOptions, type MasterPart, needsVote, sizeProblem } from './core/control-plane.ts';
 import type { CheckedOptions } from './options.ts';
 import { needsKubernetes } from './without-kubernetes.ts';
 
@@ -49,6 +49,20 @@ export function controlPlaneProblem(options: CheckedOptions): string | null {
     ...controlPlane.map((master) => masterProblem(master, options)),
   ];
   return problems.find((problem) => problem !== null)?.replace(/^/, 'controlPlane: ') ?? null;
+}
+
+/** Returns why the cluster cannot work until one of its learners is promoted, or null. */
+export function learnersProblem(options: CheckedOptions): string | null {
+  const { controlPlane, learners, timing } = options;
+  const stores = controlPlane.flatMap((master, index) => (hasPart(master, 'store') ? [index] : []));
+  const isWorking = (part: MasterPart): boolean =>
+    controlPlane.some(
+      (master, index) =>
+        hasPart(master, part) && !(stores.includes(index, stores.length - learners) && needsVote(timing, master, part)),
+    );
+  const missing = neededParts(options).find((part) => !isWorking(part));
+  if (missing === undefined) return null;
+  return `only learners have the part ${missing}, and a learner refuses the requests of its API server: add the part to a voter, or set replicas: 'all'`;
 }
 
 const remedies: Readonly<Partial<Record<MasterPart, string>>> = {

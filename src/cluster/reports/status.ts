@@ -8,6 +8,7 @@
 import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
 import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
+import { exitBackoffMaxMs } from '../../runtime/actor/supervision.ts';
 import { withinTime } from '../../runtime/fabric/deadline.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { ThreadDesign, Topology } from '../../runtime/fabric/topology.ts';
@@ -24,7 +25,6 @@ import type { Faults } from '../fabric/faults.ts';
 import { timingNotes } from '../options/large-clusters.ts';
 import { simulatesPods } from '../options/machines.ts';
 import type { CheckedOptions } from '../options/options.ts';
-import { usesOwnReplica } from '../topology/masters.ts';
 import type { MemberList } from '../topology/member-list.ts';
 import {
   apiServerPath,
@@ -35,6 +35,7 @@ import {
   replicaIdOf,
   storePath,
 } from '../topology/names.ts';
+import { usesOwnReplica, workingMasters } from '../topology/working-masters.ts';
 import { balancerDelayMs, unusedByBalancer } from './balancer.ts';
 import { rulesOfMembers, troubledControllers } from './controllers.ts';
 import type { ClusterStatus } from './core/cluster-status.ts';
@@ -206,11 +207,14 @@ export class StatusReader {
   }
 
   /**
-   * Resolves with how much longer than an empty cluster this one may take until it serves, by the size of its store.
+   * Resolves with how much longer than an empty cluster this one may take until it serves, by the size of its store and
+   * the backoff of its processes.
    */
   async maxWaitMs(): Promise<number> {
     const bytes = (await this.leading())?.bytes ?? 0;
-    return Math.round((bytes / 1e6) * readyTimeoutMsPerMegabyte) + balancerDelayMs(this.#sources.options);
+    const { options, startClock } = this.#sources;
+    const backoffMs = startClock === undefined ? exitBackoffMaxMs(options.timing.restartBackoffMs ?? 0) : 0;
+    return Math.round((bytes / 1e6) * readyTimeoutMsPerMegabyte) + balancerDelayMs(options) + backoffMs;
   }
 
   /** Resolves with the first reason why the cluster is not ready, or null if it is. */
@@ -218,11 +222,11 @@ export class StatusReader {
     return this.#missingOf(this.#observe({ needsStore: true }));
   }
 
-  /** Returns the API servers that run, without those whose only replica does not. */
+  /** Returns the API servers that run, without those whose only replica does not, or refuses them as a learner. */
   runningServers(): readonly ApiServerRef[] {
-    const { roster, faults } = this.#sources;
+    const { faults } = this.#sources;
     const hasReplica = (name: string) => !usesOwnReplica(this.#sources, name) || faults.isRunning(storePath(name));
-    const paths = roster.withPart('apiserver').filter(hasReplica).map(apiServerPath);
+    const paths = workingMasters(this.#sources, 'apiserver').filter(hasReplica).map(apiServerPath);
     return paths.filter((path) => faults.isRunning(path));
   }
 

@@ -54,10 +54,15 @@ export function networksOfCluster({ options, clusterId, os }: BlueprintOptions):
 }
 
 /**
- * Returns the settings with which an actor behaves like an operating system process: a start-up delay and TCP
- * connections. `share` is its start-up time as a fraction of that of an API server.
+ * Returns the settings with which an actor behaves like an operating system process: a start-up delay, the
+ * backoff of its kubelet, and TCP connections. `share` is its start-up time as a fraction of that of an API server.
  */
 export function processOf(timing: TimingProfile, share: number): NonNullable<ActorDesign['process']> {
   const startupMs = Math.round((timing.startupMs ?? 0) * share);
-  return { ...(startupMs > 0 && { startupMs }), ...(!hasShortcut(timing, 'lostRequests') && { usesTcp: true }) };
+  const { restartBackoffMs = 0 } = timing;
+  return {
+    ...(startupMs > 0 && { startupMs }),
+    ...(restartBackoffMs > 0 && { restartBackoffMs }),
+    ...(!hasShortcut(timing, 'lostRequests') && { usesTcp: true }),
+  };
 }

@@ -9,7 +9,11 @@ const ofUnknownOutcomes = {
   brokenConnection: 'rpc error: code = Unavailable desc = error reading from server: EOF',
   silentConnection: 'rpc error: code = Unavailable desc = keepalive ping failed to receive ACK within timeout',
 };
-const messages = { ...ofUnknownOutcomes, noSpace: 'etcdserver: mvcc: database space exceeded' };
+const messages = {
+  ...ofUnknownOutcomes,
+  noSpace: 'etcdserver: mvcc: database space exceeded',
+  learner: 'etcdserver: rpc not supported for learner',
+};
 
 export function storeFailure(cause: keyof typeof messages): StatusError {
   return new StatusError(500, '', messages[cause]);

@@ -12,11 +12,13 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { hasDefaultScheduler, hasFakeContainers } from '../../cluster/options/default-parts.ts';
 import { neededParts } from '../../cluster/options/master-options.ts';
 import { storePath } from '../../cluster/topology/names.ts';
+import { workingMasters } from '../../cluster/topology/working-masters.ts';
 import { type KubeObject, nameOf, uidOf } from '../../kubernetes/api/object-meta.ts';
 import type { Pod } from '../../kubernetes/kinds/pod/types.ts';
 import { builtInRegistry, type ResourceInfo } from '../../kubernetes/kinds/registry.ts';
 import { runtimeOf } from '../../kubernetes/protocol/runtime.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
+import { exitBackoffMaxMs } from '../../runtime/actor/supervision.ts';
 import { StoreRequestError } from '../../store/client/store-request-error.ts';
 import { everyKey, type KeyRange, prefixRange, singleKey } from '../../store/mvcc/key-range.ts';
 import type { KeyValue, LeaseId, Revision } from '../../store/mvcc/key-value.ts';
@@ -90,7 +92,8 @@ export class ConvergenceCheck {
   async results(duringFaults: boolean): Promise<readonly CheckResult[]> {
     const cluster = this.#cluster;
     const { timing } = cluster.inspection.options;
-    const maxWaitMs = this.#sources.maxWaitMs + timing.nodeGraceMs + 4 * timing.jobBackoffMs;
+    const backoffsMs = 4 * timing.jobBackoffMs + exitBackoffMaxMs(timing.restartBackoffMs ?? 0);
+    const maxWaitMs = this.#sources.maxWaitMs + timing.nodeGraceMs + backoffsMs;
     let pending = new PendingWorkTracker();
     let startMs = cluster.nowMs();
     let fewest = Number.POSITIVE_INFINITY;
@@ -199,7 +202,9 @@ export class ConvergenceCheck {
 
   /** A master may have left since the core was found. */
   #withPart({ masters }: Core, part: 'store' | 'apiserver'): readonly string[] {
-    return this.#cluster.inspection.roster.withPart(part).filter((master) => masters.includes(master));
+    const { inspection } = this.#cluster;
+    const all = part === 'store' ? inspection.roster.withPart(part) : workingMasters(inspection, part);
+    return all.filter((master) => masters.includes(master));
   }
 
   #stateOf(stored: readonly KeyValue[], { nodes }: Core): ClusterState {
@@ -334,8 +339,8 @@ function coreOf(cluster: Cluster): Core {
   return findCore({
     masters,
     voters: roster.voters(),
-    apiServers: roster.withPart('apiserver'),
-    needed: neededParts(options).map((part) => roster.withPart(part)),
+    apiServers: workingMasters(cluster.inspection, 'apiserver'),
+    needed: neededParts(options).map((part) => workingMasters(cluster.inspection, part)),
     // With an etcd, any master is enough.
     possibleVoters: options.etcd === null ? roster.replicas() : [],
     nodes,

@@ -8,6 +8,7 @@ import { Random } from '../../base/random.ts';
 import { ApiClient } from '../../cluster/api/api-client.ts';
 import { buildRequest } from '../../cluster/api/build-request.ts';
 import type { ApiEvent } from '../../cluster/api/retry-watcher.ts';
+import { workingMasters } from '../../cluster/topology/working-masters.ts';
 import type { KubeObject } from '../../kubernetes/api/object-meta.ts';
 import type { ResourceInfo } from '../../kubernetes/kinds/registry.ts';
 import { builtInRegistry } from '../../kubernetes/kinds/registry.ts';
@@ -42,7 +43,7 @@ export class Reader {
   }
 
   anyServer(): ApiClient {
-    return this.#workload.apiOf(this.#random.pick(this.#workload.cluster.inspection.roster.withPart('apiserver')));
+    return this.#workload.apiOf(this.#random.pick(workingMasters(this.#workload.cluster.inspection, 'apiserver')));
   }
 
   /** Resolves with the objects of all pages. `between` runs before each further page. */

@@ -12,6 +12,7 @@ import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
 import type { FaultReport } from '../../cluster/faults/core/report.ts';
 import { isOutageUnavoidable } from '../../cluster/faults/unavoidable-outage.ts';
 import { hasFakeContainers } from '../../cluster/options/default-parts.ts';
+import { workingMasters } from '../../cluster/topology/working-masters.ts';
 import { prepareOutputFile } from '../../platform/io/files/output-file.ts';
 import { unscoped } from '../../platform/nodejs/scopes/scope.ts';
 import { withinTime } from '../../runtime/fabric/deadline.ts';
@@ -435,7 +436,8 @@ export class StressRun {
 
   #isOutageUnavoidable(): boolean {
     const { faults, roster, options } = this.#cluster.inspection;
-    return isOutageUnavoidable(faults, roster.withPart('apiserver'), options.etcd === null ? roster.voters() : null);
+    const servers = workingMasters({ options, roster }, 'apiserver');
+    return isOutageUnavoidable(faults, servers, options.etcd === null ? roster.voters() : null);
   }
 
   /**

@@ -9,6 +9,7 @@ import { Random } from '../../base/random.ts';
 import type { ApiClient } from '../../cluster/api/api-client.ts';
 import { StatusError } from '../../cluster/api/api-client.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { workingMasters } from '../../cluster/topology/working-masters.ts';
 import type { KubernetesObject, NewObject } from '../../kubernetes/api/kubernetes-object.ts';
 import type { ObjectMeta } from '../../kubernetes/api/object-meta.ts';
 import { prefixRange } from '../../store/mvcc/key-range.ts';
@@ -243,7 +244,7 @@ export abstract class Workload {
 
   /** Returns a master with this part for any whole number, each in turn. */
   masterAt(turn: number, part: 'store' | 'apiserver' = 'apiserver'): string {
-    const masters = this.cluster.inspection.roster.withPart(part);
+    const masters = workingMasters(this.cluster.inspection, part);
     return masters[turn % masters.length] ?? '';
   }
 

@@ -43,6 +43,11 @@ export type SupervisionDecision =
   | { readonly type: 'stop' }
   | { readonly type: 'escalate' };
 
+/** Returns the longest delay of a backoff after exits: 5 minutes if the first one is 10 s. */
+export function exitBackoffMaxMs(firstMs: number): number {
+  return 30 * firstMs;
+}
+
 /** Remembers the faults of one actor and decides what follows each fault. */
 export class FaultRecord {
   readonly #policy: Supervision;
@@ -50,6 +55,8 @@ export class FaultRecord {
   #consecutive = 0;
   /** The time of the last restart. The delay before it is no quiet period, because nothing could fail. */
   #quietSinceMs = Number.NEGATIVE_INFINITY;
+  /** The exits in a row, and the time of the restart after the last one. */
+  #exits = { count: 0, restartMs: Number.NEGATIVE_INFINITY };
 
   constructor(policy: Supervision) {
     this.#policy = policy;
@@ -61,12 +68,25 @@ export class FaultRecord {
     copy.#times = this.#times;
     copy.#consecutive = this.#consecutive;
     copy.#quietSinceMs = this.#quietSinceMs;
+    copy.#exits = this.#exits;
     return copy;
   }
 
   /** The number of faults within the window of the policy, at the last decision. */
   get recent(): number {
     return this.#times.length;
+  }
+
+  /**
+   * Records an exit at `nowMs`, and returns the delay of the restart. As under a kubelet, the first restart has none,
+   * and the count begins again after a run of twice the longest delay.
+   */
+  delayAfterExit(nowMs: MonotonicMs, firstMs: number): number {
+    const maxMs = exitBackoffMaxMs(firstMs);
+    const earlier = nowMs - this.#exits.restartMs > 2 * maxMs ? 0 : this.#exits.count;
+    const delayMs = earlier === 0 ? 0 : backoffMs(earlier - 1, firstMs, maxMs);
+    this.#exits = { count: earlier + 1, restartMs: nowMs + delayMs };
+    return delayMs;
   }
 
   /** Records a fault at `nowMs` and returns what to do about it. */

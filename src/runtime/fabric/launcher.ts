@@ -13,9 +13,10 @@ import { ThreadTable } from './thread-table.ts';
 import {
   type ActorDesign,
   type AreLinked,
-  actorsOf,
   linksBetween,
+  pathsOf,
   spawnedEntry,
+  startingReady,
   type ThreadDesign,
   type Topology,
 } from './topology.ts';
@@ -145,7 +146,9 @@ export class Launcher {
     await Promise.all(designs.map((design) => fabric.startThread(threadSpecOf(design))));
     for (const { name } of designs) this.#up.add(name);
     await Promise.all(linksBetween(designs, ownThread, areLinked).map(([left, right]) => this.#link(left, right)));
-    await Promise.all(designs.map((design) => fabric.startActors(design.name, this.#specs(design, 'first'))));
+    await Promise.all(
+      designs.map((design) => fabric.startActors(design.name, this.#specs(design, 'first').map(startingReady))),
+    );
   }
 
   /** Starts the actors of members that were held back. */
@@ -493,8 +496,4 @@ export class Launcher {
 
 function threadSpecOf({ name, entry, actors }: ThreadDesign): ThreadSpec {
   return { name, entry, members: new Set(actors.map(({ path }) => memberOf(path))).size };
-}
-
-function pathsOf(design: ThreadDesign, members: readonly string[]): readonly string[] {
-  return members.flatMap((member) => actorsOf(design, member).map(({ path }) => path));
 }

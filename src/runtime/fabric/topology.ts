@@ -22,7 +22,7 @@ export interface ActorDesign {
   readonly follows?: string;
   readonly supervision?: Supervision;
   /** How the actor imitates a process. */
-  readonly process?: Pick<ActorSpec, 'startupMs' | 'usesTcp'>;
+  readonly process?: Pick<ActorSpec, 'startupMs' | 'restartBackoffMs' | 'usesTcp'>;
 }
 
 export interface ThreadDesign {
@@ -89,6 +89,16 @@ export function actorsOf({ actors }: ThreadDesign, member: string): readonly Act
     actorsByMember.set(actors, index);
   }
   return actorsByMember.get(actors)?.get(member) ?? [];
+}
+
+/** Returns the paths of the actors that some members have on a thread. */
+export function pathsOf(design: ThreadDesign, members: readonly string[]): readonly string[] {
+  return members.flatMap((member) => actorsOf(design, member).map(({ path }) => path));
+}
+
+/** Lets an actor skip its first start-up time. That suits the start of a whole topology, on which nothing depends yet. */
+export function startingReady(spec: ActorSpec): ActorSpec {
+  return spec.startupMs === undefined ? spec : { startsReady: true, ...spec };
 }
 
 /** Returns the names of all members. */

@@ -26,8 +26,12 @@ export interface ActorSpec {
   /** The first incarnation on this host. Restarts increase it. */
   readonly incarnation: number;
   readonly supervision?: Supervision;
-  /** Each incarnation but the first handles no input for this time, like a process that is starting. */
+  /** Each incarnation handles no input for this time, like a process that is starting. */
   readonly startupMs?: number;
+  /** The first incarnation needs no start-up time. */
+  readonly startsReady?: true;
+  /** The first delay of the backoff after the effect `exit`. See `FaultRecord.delayAfterExit`. */
+  readonly restartBackoffMs?: number;
   /**
    * The actor and its children talk as over HTTP/2. Their asks and streams outlast a partition, and they skip an ask
    * that was cancelled while it waited.
@@ -110,6 +114,7 @@ export class Cell {
     this.context = context;
     this.self = context.self;
     this.faults = faults;
-    this.readyAtMs = spec.startupMs === undefined || spec.incarnation === 1 ? 0 : context.monotonicMs + spec.startupMs;
+    const isReady = spec.startsReady === true && spec.incarnation === 1;
+    this.readyAtMs = spec.startupMs === undefined || isReady ? 0 : context.monotonicMs + spec.startupMs;
   }
 }

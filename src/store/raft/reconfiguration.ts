@@ -5,6 +5,7 @@
  * entries are; see `HardState` and README.md.
  */
 import { assert, must } from '../../base/assert.ts';
+import { hasShortcut } from '../../base/shortcuts.ts';
 import { changeMembership, isVoter, membersOf } from './membership.ts';
 import type { MembershipChange } from './membership-change.ts';
 import { decodeMembershipChange } from './membership-change.ts';
@@ -61,8 +62,14 @@ export function switchMembership(state: RaftState, membership: Membership): void
   if (!isVoter(membership, state.transferee)) state.transferee = noReplica;
 }
 
-/** Steps down as a leader that was removed or demoted. Asks the most up-to-date voter to campaign at once. */
+/** Steps down as a leader that was removed or demoted. In etcd, its followers then wait for their election timeouts. */
 function retire(state: RaftState): void {
+  if (hasShortcut(state.timing, 'plannedRemoval')) sendTimeoutNow(state, successorOf(state));
+  becomeFollower(state, state.term, noReplica);
+}
+
+/** Returns the most up-to-date voter. */
+function successorOf(state: RaftState): ReplicaId {
   let successor: ReplicaId = noReplica;
   let matchMax = -1;
   for (const voter of state.membership.voters) {
@@ -70,6 +77,5 @@ function retire(state: RaftState): void {
     if (match > matchMax) [successor, matchMax] = [voter, match];
   }
   assert(successor !== noReplica && successor !== state.id, 'successor of a removed leader', { successor });
-  sendTimeoutNow(state, successor);
-  becomeFollower(state, state.term, noReplica);
+  return successor;
 }

@@ -3,9 +3,10 @@
  * status of the replicas. The caller carries out the step, reads the status again, and asks for the next step. A step
  * can be lost or carried out twice.
  *
- * A leader never removes itself. It would apply its removal first, and with two voters, the other one could not win an
- * election before it has applied the removal, too. So the leadership is transferred first.
+ * A leader that removes itself applies its removal first. With two voters, the other one cannot win an election before
+ * it has applied the removal, too, so a removed replica keeps running until `forgetPlan` is done.
  */
+import { hasShortcut, type ShortcutSettings } from '../../base/shortcuts.ts';
 import { membersOf } from '../raft/membership.ts';
 import type { LogIndex, Membership, ReplicaId } from '../raft/message.ts';
 import { type MemberChange, type MemberRefusal } from './member-change.ts';
@@ -61,14 +62,25 @@ export function joinStep(replica: ReplicaId, statuses: readonly StoreStatus[]): 
   return isCaughtUp === true ? request({ type: 'memberPromote', replica }) : wait('it has not caught up');
 }
 
+/** Does the same as `joinStep`, but stops before the replica would get a vote. */
+export function learnerStep(replica: ReplicaId, statuses: readonly StoreStatus[]): MemberStep {
+  const step = joinStep(replica, statuses);
+  return step.type === 'request' && step.request.type === 'memberPromote' ? done : step;
+}
+
 /**
  * Returns the next step for `replica` to stop being a member. Never returns `done`, because the status of a leader may
  * be outdated. Only the reply to the removal proves that the replica is no longer a member.
  */
-export function leaveStep(replica: ReplicaId, statuses: readonly StoreStatus[]): MemberStep {
+export function leaveStep(
+  replica: ReplicaId,
+  statuses: readonly StoreStatus[],
+  settings: ShortcutSettings = {},
+): MemberStep {
   const leader = leaderAmong(statuses);
   if (leader === undefined) return noLeader;
-  return leader.id === replica ? handOverStep(replica, statuses) : request({ type: 'memberRemove', replica });
+  const handsOver = leader.id === replica && hasShortcut(settings, 'plannedRemoval');
+  return handsOver ? handOverStep(replica, statuses) : request({ type: 'memberRemove', replica });
 }
 
 /**

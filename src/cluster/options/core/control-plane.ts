@@ -1,4 +1,5 @@
 /** The option `controlPlane`: which parts each master has, and how its API server differs from the others. */
+
 import {
   type Check,
   exactFields,
@@ -8,6 +9,7 @@ import {
   text,
   wholeNumber,
 } from '../../../base/argument-checks.ts';
+import { hasShortcut, type ShortcutSettings } from '../../../base/shortcuts.ts';
 
 /** More than 7 replicas of the store make each write slower and the cluster no safer. */
 export const mastersMax = 7;
@@ -69,4 +71,20 @@ export function sizeProblem(masters: readonly MasterOptions[]): string | null {
   if (masters.filter((master) => hasPart(master, 'store')).length > mastersMax)
     return `a cluster has at most ${mastersMax} masters with a store`;
   return masters.length > controlPlaneMax ? `a cluster has at most ${controlPlaneMax} masters` : null;
+}
+
+/** Returns whether the API server of a master depends on the replica beside it. */
+export function dependsOnOwnReplica(settings: ShortcutSettings, master: MasterOptions): boolean {
+  const { replicas = hasShortcut(settings, 'otherMasters') ? 'all' : 'own' } = master;
+  return replicas === 'own' && hasPart(master, 'store');
+}
+
+/**
+ * Returns whether a part is of no use while its master is a learner. A learner of etcd refuses all requests but
+ * serializable reads, so an API server that has no other replica never gets ready, and the controllers and the
+ * scheduler beside it have nothing to use.
+ */
+export function needsVote(settings: ShortcutSettings, master: MasterOptions, part: MasterPart): boolean {
+  if (hasShortcut(settings, 'servingLearner')) return false;
+  return part === 'store' || (hasPart(master, 'apiserver') && dependsOnOwnReplica(settings, master));
 }

@@ -56,6 +56,7 @@ export function makeEnvironment(
     cache,
     barrier: new ReadBarrier(),
     replicas,
+    hasOnlyLearner: settings.hasOnlyLearner === true,
     roundRobin: hasShortcut(settings, 'preferredReplica')
       ? null
       : new ReplicaRoundRobin(replicas, () => environment.stamp.monotonicMs, random, settings.writeTimeoutMs),

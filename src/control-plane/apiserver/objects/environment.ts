@@ -34,6 +34,8 @@ export interface ObjectEnvironment {
   readonly cache: WatchCache;
   readonly barrier: ReadBarrier;
   readonly replicas: ReplicaChoice;
+  /** See ApiServerSettings. It ends with the promotion. */
+  hasOnlyLearner: boolean;
   /** Null if requests go to the replica that `replicas` has chosen. */
   readonly roundRobin: ReplicaRoundRobin | null;
   readonly contact: StoreContact;

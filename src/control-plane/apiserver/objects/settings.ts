@@ -11,6 +11,8 @@ import type { FlagSettings } from './flag-settings.ts';
 export interface ApiServerSettings extends CryptoArgs, ShortcutSettings {
   /** Store replicas in order of preference. The replica of the same master comes first. */
   readonly replicas: readonly StoreRef[];
+  /** The only replica is a learner, to which no request is sent, because etcd would refuse it. */
+  readonly hasOnlyLearner?: boolean;
   /** The time limits for the store. Default: `storeWriteTimeoutMs` and `barrierTimeoutMs`. */
   readonly writeTimeoutMs?: number;
   readonly readTimeoutMs?: number;

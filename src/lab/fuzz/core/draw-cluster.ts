@@ -26,7 +26,9 @@ const withoutShortcuts = {
     roleLeaseSeconds: 2,
     nodeGraceMs: 20_000,
     evictionSeconds: 2,
+    readTimeoutMs: 6_000,
     startupMs: 300,
+    restartBackoffMs: 100,
   },
 };
 const controlPlanes: readonly (readonly MasterGroup[])[] = [

@@ -188,7 +188,8 @@ export class Lifecycle {
   exit(cell: Cell): void {
     if (cell.status === 'ended' || cell.isStopping) return this.end(cell, 'stopped');
     this.#close(cell, 'exited', { isKilled: false, status: 'terminated' });
-    this.#restartAfter(cell, 0);
+    const { monotonicMs } = this.#options.kernel.stamp;
+    this.#restartAfter(cell, cell.faults.delayAfterExit(monotonicMs, cell.spec.restartBackoffMs ?? 0));
   }
 
   /** Ends an actor that threw an error. Its supervision decides what follows. */

@@ -126,13 +126,42 @@ test('controllers continue as soon as a short partition ends', async () => {
 });
 
 test.each([
-  ['master-0/store', 8],
-  ['master-0', 0],
-])('a graceful restart of %s waits %i s for watches', async (name, seconds) => {
-  await using cluster = await start();
+  ['master-0/store', {}, 8],
+  ['master-0/apiserver', {}, 60],
+  ['master-0', {}, 60],
+  ['master-0', { apiServer: { requestTimeoutMs: 20_000 } }, 20],
+  ['master-0/controllers', {}, 0],
+  ['master-0', { profile: 'fast' }, 0],
+])('a graceful restart of %s with %o waits %i s for watches', async (name, options, seconds) => {
+  await using cluster = await start(options);
   const startMs = cluster.nowMs();
   await cluster.restart(name, { graceful: true });
   expect(Math.floor((cluster.nowMs() - startMs) / 1_000)).toBe(seconds);
+});
+
+test('the controllers beside an API server that restarts gracefully lose their Lease, and its replica still votes', async () => {
+  await using cluster = await start();
+  const { controllers: active } = (await cluster.status()).leaders;
+  const [other, third] = cluster.masters().filter((name) => name !== active);
+  const seen = follow(cluster, `${active}/controllers`);
+  await cluster.restart(`${active}/apiserver`, { graceful: true });
+  expect(seen[0][0]).toBe('exited');
+  await cluster.ready();
+  const restarted = cluster.restart(active, { graceful: true });
+  await cluster.kill(other);
+  await cluster.sleep(10_000);
+  await cluster.apiOf(third).create(note);
+  await restarted;
+});
+
+test('a process that keeps exiting waits ever longer for its restart, and `ready` waits with it', async () => {
+  await using cluster = await start({ masters: 1 });
+  const seen = follow(cluster, 'master-0/apiserver');
+  await cluster.pause('master-0/store', { forMs: 900_000 });
+  await cluster.sleep(900_000);
+  await cluster.ready();
+  const delays = seen.flatMap(([what, at], index) => (what === 'started' ? [at - seen[index - 1][1]] : []));
+  expect(delays).toEqual([0, 10, 20, 40, 80, 160, 300, 300]);
 });
 
 test('an API server without the store is restarted by its liveness probe, and exits until it finds the store', async () => {

@@ -1,5 +1,5 @@
 /**
- * Holds the profile `kubernetes` against recorded failovers of the real programs. A difference can be chance, so it is
+ * Holds the profile `kubernetes` against recorded failovers and operations of the real programs. A difference can be chance, so it is
  * measured again with further seeds, and fails the test only if it stays.
  */
 import { expect, test } from 'vitest';
@@ -7,6 +7,7 @@ import { reliableSeeds } from '../../../external/differential/failovers/agreemen
 import { drawnScenario } from '../../../external/differential/failovers/drawn-scenario.ts';
 import { listedRows } from '../../../external/differential/failovers/listed.ts';
 import { Bench, differingRows } from '../../../external/differential/failovers/measure.ts';
+import { operations } from '../../../external/differential/failovers/operations.ts';
 import { startOwnCluster } from '../../../external/differential/failovers/own-cluster.ts';
 import type { Findings } from '../../../external/differential/failovers/probe.ts';
 import { recorded } from '../../../external/differential/failovers/records.ts';
@@ -34,6 +35,11 @@ async function lastingDifferences(scenario: Scenario): Promise<readonly string[]
 test.each(scenarios)('$name', async (scenario) => {
   expect(recorded('real', scenario.name)).toHaveLength(scenario.rounds);
   expect(unlistedRows(scenario, recorded('threads', scenario.name))).toEqual([]);
+  expect(await lastingDifferences(scenario)).toEqual([]);
+});
+
+test.each(operations)('$name', async (scenario) => {
+  expect(recorded('real', scenario.name)).toHaveLength(10);
   expect(await lastingDifferences(scenario)).toEqual([]);
 });
 

@@ -7,7 +7,7 @@ export type Role = 'store' | 'controllers' | 'scheduler';
 export type Part = Role | 'api';
 
 export interface Layout {
-  /** The parts of `master-0`, `master-1` and so on. */
+  /** The parts of `master-0`, `master-1` and so on. A master that was removed has none. */
   readonly masters: readonly (readonly Part[])[];
   /** A load balancer has the address `balancer`. */
   readonly hasBalancer?: boolean;
@@ -37,6 +37,12 @@ export function mastersWith({ masters }: Layout, part: Part): readonly string[] 
   return masters.flatMap((parts, index) => (parts.includes(part) ? [`master-${index}`] : []));
 }
 
+/** Returns the layout in which a master, which can be a new one, has these parts. */
+export function withMaster(layout: Layout, master: string, parts: readonly Part[]): Layout {
+  const index = Number(master.split('-')[1]);
+  return { ...layout, masters: layout.masters.toSpliced(index, 1, parts) };
+}
+
 export interface Call {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
   /** Path and query. */
@@ -62,6 +68,11 @@ export interface ControlPlane extends Client, AsyncDisposable {
   readonly layout: Layout;
   leaderOf(role: Role): Promise<string>;
   moveStoreLeader(to: string): Promise<void>;
+  /** Adds a replica as a learner, promotes it unless `isLearner`, and starts the other parts. Resolves with its name. */
+  addMaster(parts: readonly Part[], options?: { readonly isLearner?: boolean }): Promise<string>;
+  promoteMaster(master: string): Promise<void>;
+  /** Stops the other parts of a master, and removes its replica from the members. */
+  removeMaster(master: string): Promise<void>;
   /** Resolves with a function that ends the fault. A `restart` is graceful, and is over when this resolves. */
   inject(fault: Fault): Promise<() => Promise<void>>;
   /** Ends all faults. Resolves when all parts serve or stand by. */
@@ -69,12 +80,17 @@ export interface ControlPlane extends Client, AsyncDisposable {
 }
 
 /** Resolves with the first result that is neither undefined nor false. */
-export async function until<T>(client: Client, what: string, look: () => Promise<T | undefined | false>): Promise<T> {
+export async function until<T>(
+  client: Client,
+  what: string,
+  look: () => Promise<T | undefined | false>,
+  pauseMs = 100,
+): Promise<T> {
   const endMs = client.nowMs() + 120_000;
   while (client.nowMs() < endMs) {
     const result = await look();
     if (result !== undefined && result !== false) return result;
-    await client.sleep(100);
+    await client.sleep(pauseMs);
   }
   throw new Error(`waited two minutes for ${what}`);
 }

@@ -4,6 +4,7 @@ import { parseCount, parseSeeds } from './arguments.ts';
 import { drawnScenario } from './drawn-scenario.ts';
 import { listedRows } from './listed.ts';
 import { Bench, differingRows, type Start } from './measure.ts';
+import { operations } from './operations.ts';
 import { type Profile, profiles, startOwnCluster } from './own-cluster.ts';
 import type { Findings } from './probe.ts';
 import { RealPrograms, realVersions } from './real-programs.ts';
@@ -32,7 +33,7 @@ const command: Command = new Command('npm run differential:failovers --')
     parseSeeds,
   )
   .option('--only <pattern>', 'a regular expression for the names of scenarios', '')
-  .option('--rounds <count>', 'the rounds of each scenario (default: 1 to 9)', parseCount)
+  .option('--rounds <count>', 'the rounds of each scenario (default: 1 to 10)', parseCount)
   .option('--seed <number>', 'the first seed of the simulation', Number, 1)
   .addOption(new Option('--profile <name>', 'our profile').choices(profiles).default('kubernetes').conflicts('record'))
   .option('--jobs <count>', 'the control planes that run side by side', parseCount, 1)
@@ -77,7 +78,7 @@ const starts: Readonly<Record<Side, Start>> = {
 };
 
 const usualSeeds = side !== 'real' && options.record ? [] : recordedSeeds();
-const known = options.seeds?.map(drawnScenario) ?? [...scenarios, ...usualSeeds.map(drawnScenario)];
+const known = options.seeds?.map(drawnScenario) ?? [...scenarios, ...operations, ...usualSeeds.map(drawnScenario)];
 const waiting = known.filter(({ name }) => new RegExp(options.only).test(name));
 if (waiting.length === 0) command.error(`no such scenario; there are:\n${known.map(({ name }) => name).join('\n')}`);
 const unrecorded = waiting.find(({ name }) => recorded('real', name).length === 0);

@@ -12,8 +12,11 @@ import {
   type ControlPlane,
   type Fault,
   type Layout,
+  mastersWith,
+  type Part,
   slowness,
   until,
+  withMaster,
 } from './control-plane.ts';
 import { httpsClient } from './https-client.ts';
 
@@ -27,14 +30,17 @@ export async function startOwnCluster(
   profile: Profile = 'kubernetes',
 ): Promise<ControlPlane> {
   const { masters, quotaBytes, usesAllReplicas, hasBalancer } = layout;
+  const hasControllers = mastersWith(layout, 'controllers').length > 0;
   const cluster = await Cluster.start({
     profile,
-    // The real API servers were recorded beside three other control planes, where they took this long to start.
-    ...(profile === 'kubernetes' && { timing: { startupMs: 7_000 } }),
+    // The real programs have no kubelet. Where they ran with controllers, the CPUs were busy and the starts slow.
+    ...(profile === 'kubernetes' && { timing: { restartBackoffMs: 0, ...(hasControllers && { startupMs: 7_000 }) } }),
     nodes: 0,
-    controllers: ['deployment-controller', 'replicaset-controller', 'serviceaccount-controller'],
+    ...(hasControllers
+      ? { controllers: ['deployment-controller', 'replicaset-controller', 'serviceaccount-controller'] }
+      : { controllers: [], scheduler: false }),
     controlPlane: masters.map((parts) => ({
-      parts: parts.map((part) => (part === 'api' ? 'apiserver' : part)),
+      parts: parts.map(ownPart),
       ...(usesAllReplicas ? { replicas: 'all' } : {}),
     })),
     ...(hasBalancer ? { loadBalancer: {} } : {}),
@@ -45,9 +51,22 @@ export async function startOwnCluster(
     must(cluster.access.ports[to === 'balancer' ? to : gatewayPath(to)], `the port of ${to}`);
   const client = seed === undefined ? httpsClient(portOf, cluster.access.token) : simulatedClient(cluster);
   const repairs: (() => Promise<void>)[] = [];
+  let current = layout;
   return {
     ...client,
-    layout,
+    get layout() {
+      return current;
+    },
+    async addMaster(parts, { isLearner = false } = {}) {
+      const { name } = await cluster.addMaster({ parts: parts.map(ownPart), learner: isLearner });
+      current = withMaster(current, name, parts);
+      return name;
+    },
+    promoteMaster: (master) => cluster.promoteMaster(master),
+    async removeMaster(master) {
+      await cluster.removeMaster(master);
+      current = withMaster(current, master, []);
+    },
     leaderOf: (role) => until(client, role, async () => (await cluster.status()).leaders[role] ?? undefined),
     moveStoreLeader: async (to) => void (await until(client, `${to} to lead the store`, () => handOver(cluster, to))),
     async inject(fault) {
@@ -61,6 +80,10 @@ export async function startOwnCluster(
     },
     [Symbol.asyncDispose]: () => cluster.stop(),
   };
+}
+
+function ownPart(part: Part) {
+  return part === 'api' ? 'apiserver' : part;
 }
 
 /** Each fault is a plan of its own, so that it can end while another one lasts. */

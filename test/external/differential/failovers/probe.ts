@@ -47,10 +47,18 @@ export function kindOf({ code, text }: Answer): string {
 }
 
 /** Creates ten objects a second, without waiting for responses. Resolves when all are answered. */
-export async function writes(client: Client, master: string, forMs: number): Promise<readonly Timed[]> {
+export function writes(client: Client, master: string, forMs: number): Promise<readonly Timed[]> {
+  return writesTo(client, (elapsedMs) => (elapsedMs < forMs ? master : undefined));
+}
+
+/** Does the same as `writes`, with the master that `choose` returns for each write, until it returns none. */
+export async function writesTo(
+  client: Client,
+  choose: (elapsedMs: number) => string | undefined,
+): Promise<readonly Timed[]> {
   const sent: Promise<Timed>[] = [];
   const startMs = client.nowMs();
-  while (sent.length * 100 < forMs) {
+  for (let master = choose(0); master !== undefined; master = choose(sent.length * 100)) {
     sent.push(send(client, master, write));
     await client.sleep(Math.max(0, startMs + sent.length * 100 - client.nowMs()));
   }

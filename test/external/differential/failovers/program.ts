@@ -51,10 +51,11 @@ export class Program {
     };
   }
 
-  async end(signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
+  /** Without a signal, it waits for the program to exit by itself. */
+  async end(signal?: 'SIGKILL' | 'SIGTERM'): Promise<void> {
     this.#isWanted = false;
     if (this.process === undefined || !this.isRunning) return;
-    this.process.kill(signal);
+    if (signal !== undefined) this.process.kill(signal);
     await once(this.process, 'exit');
   }
 }

@@ -18,6 +18,7 @@ import {
   type Part,
   type Role,
   until,
+  withMaster,
 } from './control-plane.ts';
 import { httpsClient } from './https-client.ts';
 import { Network, reservePort } from './network.ts';
@@ -41,9 +42,11 @@ export function realVersions(assets: string): string {
 }
 
 export class RealPrograms implements ControlPlane {
-  readonly layout: Layout;
+  layout: Layout;
   readonly #assets: string;
   readonly #folder = mkdtempSync(join(tmpdir(), 'threemaster-compared-'));
+  readonly #access = accessFlags(this.#folder);
+  readonly #peerUrls = new Map<string, string>();
   readonly #ports = new Map<string, number>();
   readonly #programs = new Map<string, Program>();
   readonly #network = new Network();
@@ -56,9 +59,9 @@ export class RealPrograms implements ControlPlane {
   /** `assets` is the folder of the programs. They start with the first `repair`. */
   static async prepare(assets: string, layout: Layout): Promise<RealPrograms> {
     const plane = new RealPrograms(assets, layout);
-    await plane.#defineStores();
-    const access = accessFlags(plane.#folder);
-    for (const master of mastersWith(layout, 'api')) await plane.#defineServers(master, access);
+    for (const master of mastersWith(layout, 'store')) await plane.#linkPeer(master);
+    for (const master of mastersWith(layout, 'store')) await plane.#defineStore(master, 'new');
+    for (const master of mastersWith(layout, 'api')) await plane.#defineServers(master);
     if (layout.hasBalancer) await plane.#defineBalancer();
     return plane;
   }
@@ -79,10 +82,35 @@ export class RealPrograms implements ControlPlane {
   async moveStoreLeader(to: string): Promise<void> {
     await until(this, `${to} to lead the store`, async () => {
       const leader = await this.leaderOf('store');
-      const targetID = (await this.#askEtcd(to, 'status')).header?.member_id;
-      if (leader !== to) await this.#askEtcd(leader, 'transfer-leadership', { targetID });
+      const targetID = await this.#memberId(to);
+      if (leader !== to) await this.#askEtcd(leader, 'maintenance/transfer-leadership', { targetID });
       return leader === to;
     });
+  }
+
+  async addMaster(parts: readonly Part[], { isLearner = false } = {}): Promise<string> {
+    const master = `master-${this.layout.masters.length}`;
+    await this.#changeMembers(master, 'add', { peerURLs: [await this.#linkPeer(master)], isLearner: true });
+    this.layout = withMaster(this.layout, master, parts);
+    await this.#defineStore(master, 'existing');
+    this.#program(`${master}/store`).run();
+    await (isLearner ? this.#memberId(master) : this.promoteMaster(master));
+    if (parts.includes('api')) await this.#defineServers(master);
+    for (const program of this.#programsIn(master)) program.run();
+    return master;
+  }
+
+  async promoteMaster(master: string): Promise<void> {
+    await this.#changeMembers(master, 'promote', { ID: await this.#memberId(master) });
+  }
+
+  async removeMaster(master: string): Promise<void> {
+    const replica = this.#program(`${master}/store`);
+    const others = this.#programsIn(master).filter((program) => program !== replica);
+    await Promise.all(others.map((program) => program.end('SIGKILL')));
+    const body = { ID: await this.#memberId(master) };
+    await Promise.all([replica.end(), this.#changeMembers(master, 'remove', body)]);
+    this.layout = withMaster(this.layout, master, []);
   }
 
   async inject(fault: Fault): Promise<() => Promise<void>> {
@@ -102,7 +130,7 @@ export class RealPrograms implements ControlPlane {
       await until(this, `the API server of ${master}`, isReady);
     }
     this.#programs.get('balancer')?.run();
-    const roles = ['controllers', 'scheduler'] as const;
+    const roles = (['controllers', 'scheduler'] as const).filter((role) => mastersWith(this.layout, role).length > 0);
     for (const role of roles) this.#run(role);
     for (const role of roles) {
       await this.leaderOf(role);
@@ -120,7 +148,7 @@ export class RealPrograms implements ControlPlane {
 
   async #begin(fault: Fault): Promise<() => unknown> {
     const { target } = fault;
-    const programs = [...this.#programs].flatMap(([part, program]) => (isWithin(part, target) ? [program] : []));
+    const programs = this.#programsIn(target);
     const run = () => programs.map((program) => program.run());
     switch (fault.type) {
       case 'kill':
@@ -157,46 +185,60 @@ export class RealPrograms implements ControlPlane {
     return () => tracer.end('SIGTERM');
   }
 
-  async #defineStores(): Promise<void> {
-    const masters = mastersWith(this.layout, 'store');
-    const peerUrls = new Map<string, string>();
+  /** Creates the relay at which the other members reach the replica of a master. Resolves with its URL. */
+  async #linkPeer(master: string): Promise<string> {
     const callerOf = (bytes: Buffer): string | undefined => {
       const url = /^x-peerurls: (\S+)/im.exec(bytes.toString('latin1'))?.[1];
-      return masters.filter((master) => peerUrls.get(master) === url).map((master) => `${master}/store`)[0];
+      return [...this.#peerUrls].flatMap(([each, own]) => (own === url ? [`${each}/store`] : []))[0];
     };
-    for (const master of masters) {
-      const port = await this.#network.link(callerOf, `${master}/store`, await this.#newPort(`${master}/peer`));
-      peerUrls.set(master, urlOf(port));
-    }
-    for (const master of masters) {
-      const url = urlOf(await this.#newPort(`${master}/store`));
-      this.#define(master, 'store', [
-        `--name=${master}`,
-        `--data-dir=${join(this.#folder, master, 'data')}`,
-        `--listen-client-urls=${url}`,
-        `--advertise-client-urls=${url}`,
-        `--listen-peer-urls=${urlOf(this.#port(`${master}/peer`))}`,
-        `--initial-advertise-peer-urls=${peerUrls.get(master)}`,
-        `--initial-cluster=${masters.map((each) => `${each}=${peerUrls.get(each)}`).join()}`,
-        `--quota-backend-bytes=${this.layout.quotaBytes ?? 0}`,
-        // The default since etcd 3.5.
-        '--pre-vote=true',
-      ]);
-    }
+    const url = urlOf(await this.#network.link(callerOf, `${master}/store`, await this.#newPort(`${master}/peer`)));
+    this.#peerUrls.set(master, url);
+    return url;
   }
 
-  async #defineServers(master: string, access: readonly string[]): Promise<void> {
+  async #defineStore(master: string, state: 'new' | 'existing'): Promise<void> {
+    const url = urlOf(await this.#newPort(`${master}/store`));
+    const members = mastersWith(this.layout, 'store').map((each) => `${each}=${this.#peerUrls.get(each)}`);
+    this.#define(master, 'store', [
+      `--name=${master}`,
+      `--data-dir=${join(this.#folder, master, 'data')}`,
+      `--listen-client-urls=${url}`,
+      `--advertise-client-urls=${url}`,
+      `--listen-peer-urls=${urlOf(this.#port(`${master}/peer`))}`,
+      `--initial-advertise-peer-urls=${this.#peerUrls.get(master)}`,
+      `--initial-cluster=${members.join()}`,
+      `--initial-cluster-state=${state}`,
+      `--quota-backend-bytes=${this.layout.quotaBytes ?? 0}`,
+      // The default since etcd 3.5.
+      '--pre-vote=true',
+    ]);
+  }
+
+  /** Retries a change of the members as kubeadm does. It asks a member other than the one that the change concerns. */
+  async #changeMembers(master: string, call: 'add' | 'promote' | 'remove', body: Tree): Promise<void> {
+    const others = mastersWith(this.layout, 'store').filter((each) => each !== master);
+    const asked = must(others[0], 'another member');
+    const isDone = async () => (await this.#askEtcd(asked, `cluster/member/${call}`, body)).members !== undefined;
+    await until(this, `etcd to ${call} ${master}`, isDone, 500);
+  }
+
+  #memberId(master: string): Promise<string> {
+    return until(this, `the replica of ${master}`, async () => (await this.#status(master)).header?.member_id);
+  }
+
+  async #defineServers(master: string): Promise<void> {
     const link = (part: Part, to: string) => this.#network.link(`${master}/${part}`, to, this.#port(to));
     const stores = mastersWith(this.layout, 'store');
     const used = this.layout.usesAllReplicas || !stores.includes(master) ? stores : [master];
     const storePorts = await Promise.all(used.map((each) => link('api', `${each}/store`)));
     this.#define(master, 'api', [
-      ...access,
+      ...this.#access,
       `--etcd-servers=${storePorts.map(urlOf).join()}`,
       `--secure-port=${await this.#newPort(`${master}/api`)}`,
       `--cert-dir=${join(this.#folder, master)}`,
     ]);
     for (const role of ['controllers', 'scheduler'] as const) {
+      if (!mastersWith(this.layout, role).includes(master)) continue;
       const kubeconfig = writeKubeconfig(this.#folder, await link(role, `${master}/api`));
       const controllers = role === 'controllers' ? ['--controllers=deployment-controller,replicaset-controller'] : [];
       this.#define(master, role, [`--kubeconfig=${kubeconfig}`, '--secure-port=0', ...controllers]);
@@ -241,12 +283,16 @@ export class RealPrograms implements ControlPlane {
   async #leads(master: string, role: Role): Promise<boolean> {
     const { isRunning, log } = this.#program(`${master}/${role}`);
     if (role !== 'store') return isRunning && /successfully acquired lease/i.test(log);
-    const status = await this.#askEtcd(master, 'status');
+    const status = await this.#status(master);
     return status.leader !== undefined && status.leader === status.header.member_id;
   }
 
+  #status(master: string): Promise<Tree> {
+    return this.#askEtcd(master, 'maintenance/status');
+  }
+
   #askEtcd(master: string, call: string, body: Tree = {}): Promise<Tree> {
-    const url = `${urlOf(this.#port(`${master}/store`))}/v3/maintenance/${call}`;
+    const url = `${urlOf(this.#port(`${master}/store`))}/v3/${call}`;
     const asked = fetch(url, { method: 'POST', body: JSON.stringify(body) });
     return asked.then((response) => response.json()).catch(() => ({}));
   }
@@ -255,6 +301,10 @@ export class RealPrograms implements ControlPlane {
     const programs = mastersWith(this.layout, part).map((master) => this.#program(`${master}/${part}`));
     for (const program of programs) program.run();
     return programs;
+  }
+
+  #programsIn(target: string): readonly Program[] {
+    return [...this.#programs].flatMap(([part, program]) => (isWithin(part, target) ? [program] : []));
   }
 
   #program(part: string): Program {

@@ -8,6 +8,7 @@ import { must } from '../../../../base/assert.ts';
 import { hasBug } from '../../../../base/bugs.ts';
 import { ownBytes } from '../../../../base/bytes.ts';
 import { hasShortcut } from '../../../../base/shortcuts.ts';
+import { storeFailure } from '../../../../kubernetes/api/store-failures.ts';
 import { ask, type Flow, sleep, waitFor } from '../../../../runtime/actor/flow.ts';
 import { singleKey } from '../../../../store/mvcc/key-range.ts';
 import type { KeyValue, Revision } from '../../../../store/mvcc/key-value.ts';
@@ -34,6 +35,7 @@ export function* askStore<Type extends StoreReply['type']>(
   roundRobin = environment.roundRobin,
 ): Flow<ReplyOfType<Type>> {
   const { contact, replicas, settings } = environment;
+  if (environment.hasOnlyLearner) throw storeFailure('learner');
   const isRead = changesNothing(request);
   const isSingleWrite = !isRead && !hasShortcut(settings, 'repeatedWrites');
   const timeoutMs = isRead ? storeReadTimeoutMs : (settings.writeTimeoutMs ?? storeWriteTimeoutMs);
@@ -133,6 +135,7 @@ export function* probeReplicas(environment: ObjectEnvironment): Flow<Revision> {
 
 /** Returns whether a majority of the store confirms a read within the time of a health check. Begins at `first`. */
 export function* isStoreHealthy(environment: ObjectEnvironment, first: StoreRef | undefined): Flow<boolean> {
+  if (environment.hasOnlyLearner) return false;
   const endMs = environment.stamp.monotonicMs + healthTimeoutMs;
   let chosen = first;
   for (let nowMs = environment.stamp.monotonicMs; nowMs < endMs; nowMs = environment.stamp.monotonicMs) {
