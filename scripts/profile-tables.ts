@@ -7,8 +7,9 @@ import { rateOf, recordedAgreement } from '../test/external/differential/failove
 import { drawnScenario } from '../test/external/differential/failovers/drawn-scenario.ts';
 import { differences } from '../test/external/differential/failovers/listed.ts';
 import { differingRows } from '../test/external/differential/failovers/measure.ts';
+import { operations } from '../test/external/differential/failovers/operations.ts';
 import type { Findings } from '../test/external/differential/failovers/probe.ts';
-import { recorded, recordedSeeds, recordedVersions, sides } from '../test/external/differential/failovers/records.ts';
+import { recorded, recordedSeeds, recordedVersions, type Side, sides } from '../test/external/differential/failovers/records.ts';
 import { rowsOf, samplesOf, summaryOf } from '../test/external/differential/failovers/rows.ts';
 import { type Scenario, scenarios } from '../test/external/differential/failovers/scenarios.ts';
 import { withTable } from './markdown-table.ts';
@@ -22,19 +23,22 @@ const headlineRows: ReadonlySet<string> = new Set([
   'gap in writes, ms',
   'time of a write, ms',
   'until the controllers act, ms',
+  'until that master serves, ms',
 ]);
 
-function linesOf(scenario: Scenario): readonly (readonly string[])[] {
-  const rounds = sides.map((side) => recorded(side, scenario.name));
+function linesOf(scenario: Scenario, shown: readonly Side[]): readonly (readonly string[])[] {
+  const rounds = shown.map((side) => recorded(side, scenario.name));
   const isUsual = (row: string): boolean => rounds.some((each) => each.every((findings) => row in findings));
   const differs = (row: string): boolean => rounds.some((each) => differingRows(scenario, each).includes(row));
+  const isLoss = (row: string): boolean =>
+    operations.includes(scenario) && row === 'failed writes' && rounds.some((each) => summaryOf(samplesOf(each, row)) !== '0');
   return rowsOf(...rounds)
-    .filter((row) => isUsual(row) && (headlineRows.has(row) || differs(row)))
+    .filter((row) => isUsual(row) && (headlineRows.has(row) || differs(row) || isLoss(row)))
     .map((row, index) => [
       index === 0 ? scenario.name : '',
       row,
       ...rounds.map((each, column) => {
-        const summary = summaryOf(samplesOf(each, row), sides[column] === 'real');
+        const summary = summaryOf(samplesOf(each, row), shown[column] === 'real');
         return differingRows(scenario, each).includes(row) ? `**${summary}**` : summary;
       }),
     ]);
@@ -70,8 +74,11 @@ export function profilePages(): [string, string][] {
   const causes = differences.map(({ reason, rowsBySeed }) => [reason, Object.keys(rowsBySeed).join(', ')]);
   let page = withTable(repositoryText(path), ['with `fast`', 'with `kubernetes`'], shortcuts);
   page = withTable(page, ['compared with a real run', 'agree in every measurement', 'real programs'], drawnLines());
+  const withScenarios = (title: string, all: readonly Scenario[], shown: readonly Side[]): string =>
+    withTable(page, [title, 'measured', ...shown], all.flatMap((each) => linesOf(each, shown)));
+  page = withScenarios('fault', scenarios, sides);
   return [
-    [path, withTable(page, ['fault', 'measured', ...sides], scenarios.flatMap(linesOf))],
+    [path, withScenarios('operation', operations, ['real', 'simulation'])],
     [causesPath, withTable(repositoryText(causesPath), ['cause of a difference', 'seeds'], causes)],
   ];
 }

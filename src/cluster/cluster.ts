@@ -476,9 +476,9 @@ export class Cluster implements AsyncDisposable {
   /**
    * Adds a master and resolves with its handle once it is serving: its replica has caught up and is a voter, its API
    * server is ready, and its controllers and scheduler take part in leader elections. Rejects with MembershipError if
-   * no majority of the masters is running, or if the master is not serving within 30 s, in which case the join is
-   * rolled back. With `learner`, the new replica is non-voting until `promoteMaster`, so it does not count towards the
-   * quorum.
+   * no majority of the masters is running, or if the master is not serving within 30 s after its start-up time, in
+   * which case the join is rolled back. With `learner`, the new replica is non-voting until `promoteMaster`, so it does
+   * not count towards the quorum. With the profile `kubernetes`, its API server does not serve until then.
    * @example const { name } = await cluster.addMaster({ learner: true });
    */
   async addMaster({
@@ -498,7 +498,8 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Removes a master permanently, even if it is down. Any leadership that it holds is transferred first. Resolves when
+   * Removes a master permanently, even if it is down. With the profile `fast`, any leadership that it holds is
+   * transferred first. With `kubernetes`, the others wait for their timeouts, as after `kubeadm reset`. Resolves when
    * it has left the Raft group and all its actors are removed. Rejects with MembershipError, and changes nothing, if it
    * is the last master, or if the other running masters are not a majority. If the others have not confirmed the
    * removal within 15 s, rejects with the code `timeout`; its replica then keeps running until they have. Does nothing

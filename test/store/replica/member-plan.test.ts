@@ -91,6 +91,11 @@ test.each([
   expect(leaveStep(1 as ReplicaId, observed)).toEqual(step);
 });
 
+test('without the shortcut, a leader is removed while it leads', () => {
+  const settings = { withoutShortcuts: ['plannedRemoval'] } as const;
+  expect(leaveStep(1 as ReplicaId, statuses(three, [1, 2, 3]), settings)).toEqual(request('memberRemove', 1));
+});
+
 const unaware = { membership: membershipOf(ids([1, 2, 3, 4])) };
 const cutOff = { ...unaware, leader: 0 as ReplicaId };
 

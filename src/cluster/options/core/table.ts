@@ -82,7 +82,7 @@ export const clusterOptions = {
   learners: {
     check: wholeNumber(0, mastersMax - 1),
     default: 0,
-    help: 'the number of non-voting masters. They serve requests, and writes do not wait for them',
+    help: 'the number of non-voting masters. Writes do not wait for them',
     excludes: ownStore,
   },
   controlPlane: {

@@ -16,7 +16,6 @@ interface Difference {
   readonly rowsBySeed: Readonly<Record<number, readonly string[]>>;
 }
 
-const controllers = 'longest pause of the controllers, ms';
 const scheduler = 'longest pause of the scheduler, ms';
 const readyz = '/readyz fail for, ms';
 const watchEnd = 'end of the watch, ms';
@@ -25,11 +24,8 @@ const writeTime = 'time of a write, ms';
 /** The differences in drawn scenarios, by cause. */
 export const differences: readonly Difference[] = [
   {
-    reason: 'A real API server that stops gracefully waits 60 s for open watches before it can restart.',
-    rowsBySeed: {
-      7: ['errors of reads', controllers, scheduler, watchEnd, 'holder of the controllers', 'holder of the scheduler'],
-      43: [...outageOf('writes'), ...outageOf('reads'), readyz, watchEnd],
-    },
+    reason: 'A real API server that stops gracefully serves its open watches during its last 60 s. Ours ends them first.',
+    rowsBySeed: { 7: [watchEnd], 43: [watchEnd] },
   },
   {
     reason:
@@ -55,10 +51,6 @@ export const differences: readonly Difference[] = [
     rowsBySeed: { 21: ['holder of the scheduler'], 28: ['holder of the controllers'] },
   },
 ];
-
-function outageOf(series: 'writes' | 'reads'): readonly string[] {
-  return [`${series} fail for, ms`, `${series} work again after, ms`, `errors of ${series}`];
-}
 
 export function listedRows({ name, seed }: Scenario): readonly string[] {
   return seed === undefined ? (written[name] ?? []) : differences.flatMap(({ rowsBySeed }) => rowsBySeed[seed] ?? []);
