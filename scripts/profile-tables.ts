@@ -9,7 +9,13 @@ import { differences } from '../test/external/differential/failovers/listed.ts';
 import { differingRows } from '../test/external/differential/failovers/measure.ts';
 import { operations } from '../test/external/differential/failovers/operations.ts';
 import type { Findings } from '../test/external/differential/failovers/probe.ts';
-import { recorded, recordedSeeds, recordedVersions, type Side, sides } from '../test/external/differential/failovers/records.ts';
+import {
+  recorded,
+  recordedSeeds,
+  recordedVersions,
+  type Side,
+  sides,
+} from '../test/external/differential/failovers/records.ts';
 import { rowsOf, samplesOf, summaryOf } from '../test/external/differential/failovers/rows.ts';
 import { type Scenario, scenarios } from '../test/external/differential/failovers/scenarios.ts';
 import { withTable } from './markdown-table.ts';
@@ -31,7 +37,9 @@ function linesOf(scenario: Scenario, shown: readonly Side[]): readonly (readonly
   const isUsual = (row: string): boolean => rounds.some((each) => each.every((findings) => row in findings));
   const differs = (row: string): boolean => rounds.some((each) => differingRows(scenario, each).includes(row));
   const isLoss = (row: string): boolean =>
-    operations.includes(scenario) && row === 'failed writes' && rounds.some((each) => summaryOf(samplesOf(each, row)) !== '0');
+    operations.includes(scenario) &&
+    row === 'failed writes' &&
+    rounds.some((each) => summaryOf(samplesOf(each, row)) !== '0');
   return rowsOf(...rounds)
     .filter((row) => isUsual(row) && (headlineRows.has(row) || differs(row) || isLoss(row)))
     .map((row, index) => [
@@ -75,7 +83,11 @@ export function profilePages(): [string, string][] {
   let page = withTable(repositoryText(path), ['with `fast`', 'with `kubernetes`'], shortcuts);
   page = withTable(page, ['compared with a real run', 'agree in every measurement', 'real programs'], drawnLines());
   const withScenarios = (title: string, all: readonly Scenario[], shown: readonly Side[]): string =>
-    withTable(page, [title, 'measured', ...shown], all.flatMap((each) => linesOf(each, shown)));
+    withTable(
+      page,
+      [title, 'measured', ...shown],
+      all.flatMap((each) => linesOf(each, shown)),
+    );
   page = withScenarios('fault', scenarios, sides);
   return [
     [path, withScenarios('operation', operations, ['real', 'simulation'])],

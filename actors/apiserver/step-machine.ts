@@ -213,12 +213,12 @@ function reconfigured(
   { replicas, peers = [], hasOnlyLearner = false }: ApiServerSettings,
 ): readonly Effect[] {
   environment.peers = peers;
-  environment.hasOnlyLearner = hasOnlyLearner;
+  const promoted = environment.hasOnlyLearner && !hasOnlyLearner ? upkeep.promoted() : [];
   const former = environment.replicas.paths;
   environment.replicas.replace(replicas);
   const added = replicas.filter((path) => !former.includes(path)).map((path): Effect => ({ type: 'watch', path }));
   const gone = former.filter((path) => !replicas.includes(path)).map((path): Effect => ({ type: 'unwatch', path }));
-  return [...added, ...gone, ...upkeep.reconsider()];
+  return [...added, ...gone, ...promoted, ...upkeep.reconsider()];
 }
 
 function timer(state: ApiServerState, input: ApiServerInput & { readonly type: 'timer' }): readonly Effect[] {

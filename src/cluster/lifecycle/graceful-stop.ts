@@ -63,20 +63,28 @@ export class GracefulStops {
    * open watches. A replica runs while the API server beside it waits, so that the two waits end together.
    */
   async stop(name: string): Promise<void> {
-    const { faults, queue, handOver } = this.#sources;
+    const { faults, handOver } = this.#sources;
     const master = memberOf(name);
     const paths = faults.partsOf(name);
     const hasReplica = paths.includes(storePath(master));
     const replicaMs = hasReplica ? this.#replicaWaitMs(master) : 0;
     const serverMs = paths.includes(apiServerPath(master)) ? this.#serverWaitMs(master) : 0;
     const early = serverMs === 0 ? [] : paths.filter((path) => path !== storePath(master));
-    if (serverMs > 0) {
-      await this.end(this.#threadsWith(early));
-      await queue.sleep(Math.max(0, serverMs - replicaMs));
-    }
+    if (serverMs > 0) await this.#endAndWait(early, serverMs - replicaMs);
     if (hasReplica) await handOver(master);
-    await this.end(this.#threadsWith(paths.filter((path) => !early.includes(path))));
-    if (replicaMs > 0) await queue.sleep(replicaMs);
+    await this.#endAndWait(
+      paths.filter((path) => !early.includes(path)),
+      replicaMs,
+    );
+  }
+
+  /** While it waits, the actors count as down, so that connections to them are refused. */
+  async #endAndWait(paths: readonly string[], waitMs: number): Promise<void> {
+    const { launcher, faults, queue } = this.#sources;
+    await this.end(this.#threadsWith(paths));
+    if (waitMs <= 0) return;
+    for (const path of paths) if (launcher.holds(path) && faults.isRunning(path)) launcher.leaveDown(path);
+    await queue.sleep(waitMs);
   }
 
   #threadsWith(paths: readonly string[]): readonly ThreadDesign[] {

@@ -30,6 +30,8 @@ const synchronizeTimeoutMs = 60_000;
 const resyncMs = 10 * storeRetryMs;
 /** A shutdown waits this long for the write to the endpoints, which needs the store. */
 const leaveTimeoutMs = 1_000;
+/** The longest first pause and the longest pause of all in the backoff of client-go's reflectors. */
+const reflectorPauseMs = { first: 1_600, last: 60_000 };
 export const contactTimer = 'contact';
 
 export class Cacher {
@@ -53,6 +55,8 @@ export class Cacher {
   #target = 0;
   /** The cache revision of the last signal to flows. */
   #announced = 0;
+  /** The time at which a learner has refused the read of the store. */
+  #refusedAtMs = 0;
 
   constructor(environment: RequestEnvironment, runner: FlowRunner, feed: StoreFeed, hub: WatchHub) {
     this.#environment = environment;
@@ -71,7 +75,11 @@ export class Cacher {
 
   /** Reads the whole store again. Ends all watches, because the changes in between are unknown. */
   synchronize(): readonly Effect[] {
-    const { cache } = this.#environment;
+    const { cache, hasOnlyLearner, stamp } = this.#environment;
+    if (hasOnlyLearner) {
+      this.#refusedAtMs = stamp.monotonicMs;
+      return [];
+    }
     cache.unsync();
     this.#isRead = false;
     const ended = this.#hub.endAll();
@@ -87,6 +95,18 @@ export class Cacher {
       ];
     });
     return [...ended, ...effects];
+  }
+
+  /**
+   * Reads the store after the promotion of the only replica. The informers of kube-apiserver double their pauses, so the
+   * last of them tries again after about as long as they have been refused.
+   */
+  promoted(): readonly Effect[] {
+    const environment = this.#environment;
+    environment.hasOnlyLearner = false;
+    const refusedMs = environment.stamp.monotonicMs - this.#refusedAtMs;
+    const afterMs = Math.min(reflectorPauseMs.first + refusedMs, reflectorPauseMs.last);
+    return [{ type: 'timer', key: 'resync', afterMs }];
   }
 
   #item(item: WatchItem): readonly Effect[] {

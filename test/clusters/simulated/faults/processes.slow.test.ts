@@ -151,6 +151,7 @@ test('the controllers beside an API server that restarts gracefully lose their L
   await cluster.kill(other);
   await cluster.sleep(10_000);
   await cluster.apiOf(third).create(note);
+  expect(cluster.inspection.faults.isStopped(`${active}/apiserver`)).toBe(true);
   await restarted;
 });
 

@@ -8,6 +8,8 @@ const written: Readonly<Record<string, readonly string[]>> = {
   'a client at the leader, which is cut off': ['a read'],
   'a client at the leader, whose replica is killed': ['a read'],
   'two of three replicas are killed': ['a read'],
+  'the master of a follower restarts gracefully': ['gap in writes, ms'],
+  'the master of the leader restarts gracefully': ['gap in writes, ms'],
 };
 
 interface Difference {
@@ -24,7 +26,8 @@ const writeTime = 'time of a write, ms';
 /** The differences in drawn scenarios, by cause. */
 export const differences: readonly Difference[] = [
   {
-    reason: 'A real API server that stops gracefully serves its open watches during its last 60 s. Ours ends them first.',
+    reason:
+      'A real API server that stops gracefully serves its open watches during its last 60 s. Ours ends them first.',
     rowsBySeed: { 7: [watchEnd], 43: [watchEnd] },
   },
   {
