@@ -78,7 +78,7 @@ export class FaultRecord {
   }
 
   /**
-   * Records an exit at `nowMs`, and returns the delay of the restart. As under a kubelet, the first restart has none,
+   * Records an exit at `nowMs`, and returns the delay of the restart. The first restart has none,
    * and the count begins again after a run of twice the longest delay.
    */
   delayAfterExit(nowMs: MonotonicMs, firstMs: number): number {

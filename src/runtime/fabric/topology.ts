@@ -96,7 +96,7 @@ export function pathsOf(design: ThreadDesign, members: readonly string[]): reado
   return members.flatMap((member) => actorsOf(design, member).map(({ path }) => path));
 }
 
-/** Lets an actor skip its first start-up time. That suits the start of a whole topology, on which nothing depends yet. */
+/** Lets an actor skip its first start-up time. That suits a whole topology, on which nothing depends yet. */
 export function startingReady(spec: ActorSpec): ActorSpec {
   return spec.startupMs === undefined ? spec : { startsReady: true, ...spec };
 }

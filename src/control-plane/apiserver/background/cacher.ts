@@ -98,8 +98,8 @@ export class Cacher {
   }
 
   /**
-   * Reads the store after the promotion of the only replica. The informers of kube-apiserver double their pauses, so the
-   * last of them tries again after about as long as they have been refused.
+   * Reads the store after the promotion of the only replica. The informers of kube-apiserver double their pauses, so
+   * the last of them tries again after about as long as they have been refused.
    */
   promoted(): readonly Effect[] {
     const environment = this.#environment;

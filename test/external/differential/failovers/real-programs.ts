@@ -216,8 +216,8 @@ export class RealPrograms implements ControlPlane {
 
   /** Retries a change of the members as kubeadm does. It asks a member other than the one that the change concerns. */
   async #changeMembers(master: string, call: 'add' | 'promote' | 'remove', body: Tree): Promise<void> {
-    const others = mastersWith(this.layout, 'store').filter((each) => each !== master);
-    const asked = must(others[0], 'another member');
+    const other = mastersWith(this.layout, 'store').find((each) => each !== master);
+    const asked = must(other, 'another member');
     const isDone = async () => (await this.#askEtcd(asked, `cluster/member/${call}`, body)).members !== undefined;
     await until(this, `etcd to ${call} ${master}`, isDone, 500);
   }
