@@ -207,17 +207,18 @@ function started({ environment, upkeep }: ApiServerState): readonly Effect[] {
   ];
 }
 
-/** Applies new arguments. Only the lists of replicas and of API servers can change. */
+/** Applies new arguments. Only the replicas and the list of API servers can change. */
 function reconfigured(
   { environment, upkeep }: ApiServerState,
-  { replicas, peers = [] }: ApiServerSettings,
+  { replicas, peers = [], hasOnlyLearner = false }: ApiServerSettings,
 ): readonly Effect[] {
   environment.peers = peers;
+  const promoted = environment.hasOnlyLearner && !hasOnlyLearner ? upkeep.promoted() : [];
   const former = environment.replicas.paths;
   environment.replicas.replace(replicas);
   const added = replicas.filter((path) => !former.includes(path)).map((path): Effect => ({ type: 'watch', path }));
   const gone = former.filter((path) => !replicas.includes(path)).map((path): Effect => ({ type: 'unwatch', path }));
-  return [...added, ...gone, ...upkeep.reconsider()];
+  return [...added, ...gone, ...promoted, ...upkeep.reconsider()];
 }
 
 function timer(state: ApiServerState, input: ApiServerInput & { readonly type: 'timer' }): readonly Effect[] {
