@@ -7,6 +7,7 @@ import type { Subscription } from 'rxjs';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { FaultPlan } from '../../cluster/faults/core/plan.ts';
 import { storePath } from '../../cluster/topology/names.ts';
+import { workingMasters } from '../../cluster/topology/working-masters.ts';
 import type { ReachedMark } from '../../runtime/host/host-world.ts';
 import { attempt, poll } from '../common/attempt.ts';
 import { handOver } from '../common/hand-over.ts';
@@ -62,7 +63,7 @@ export async function measureDesign(cluster: Cluster, task: DesignTask): Promise
   const messagesPerWrite = await countMessages(cluster, first);
   const statuses = await cluster.storeStatuses();
   const voters = statuses.filter(({ id, membership }) => membership.voters.includes(id)).map(({ name }) => name);
-  const sites = masterSites(task.regions, cluster.masters(), voters, roster.withPart('apiserver'));
+  const sites = masterSites(task.regions, cluster.masters(), voters, workingMasters(cluster.inspection, 'apiserver'));
   await placeMembers(cluster, task);
   const marks: ReachedMark[] = [];
   const marking = cluster.inspection.marks$.subscribe((mark) => marks.push(mark));
@@ -73,7 +74,7 @@ export async function measureDesign(cluster: Cluster, task: DesignTask): Promise
   marking.unsubscribe();
   const damage = damageOf(marks, cluster.nodes().length > 0);
   // The masters that die could also be those with the API servers.
-  const spareServers = (roster.withPart('apiserver').length || Infinity) - 1;
+  const spareServers = (workingMasters(cluster.inspection, 'apiserver').length || Infinity) - 1;
   const survives = isUnusable ? 0 : Math.min(await killOneByOne(cluster), spareServers);
   const traits = { messagesPerWrite, survives, isUnusable, sites };
   return { run: { design, seed, profile: options.profile, ...load, ...traits, ...damage }, recording };

@@ -10,6 +10,7 @@ import type { MasterPart } from '../../cluster/options/core/control-plane.ts';
 import { neededParts } from '../../cluster/options/master-options.ts';
 import type { ReplicaView } from '../../cluster/reports/leadership.ts';
 import { storePath } from '../../cluster/topology/names.ts';
+import { workingMasters } from '../../cluster/topology/working-masters.ts';
 import { registryPrefix } from '../../control-plane/apiserver/objects/storage/storage-prefix.ts';
 import type { NewObject } from '../../kubernetes/api/kubernetes-object.ts';
 import { withinTime } from '../../runtime/fabric/deadline.ts';
@@ -46,14 +47,15 @@ export async function measureRound(
 ): Promise<Omit<FailoverRound, 'setup'> & { readonly recording: Recording | null }> {
   const round = earlier.length + 1;
   const { victim, moved } = await chooseVictim(cluster, earlier);
-  const { roster, options, clock, replicaViews$ } = cluster.inspection;
+  const { options, clock, replicaViews$ } = cluster.inspection;
   const recorder = round === 1 ? new RunRecorder(cluster.inspection) : null;
   const recordedFromMs = cluster.nowMs();
   if (recorder !== null) await cluster.sleep(leadInMs);
   const statuses = await cluster.storeStatuses();
   const { term = 0 } = statuses.find(({ role }) => role === 'leader') ?? {};
-  const isOnly = (part: MasterPart): boolean => roster.withPart(part).join() === victim;
-  const survivors = (part: MasterPart) => roster.withPart(part).filter((name) => name !== victim || isOnly(part));
+  const isOnly = (part: MasterPart): boolean => workingMasters(cluster.inspection, part).join() === victim;
+  const survivors = (part: MasterPart) =>
+    workingMasters(cluster.inspection, part).filter((name) => name !== victim || isOnly(part));
   const isLone = neededParts(options).some(isOnly);
   const hasLostLeader = (view: ReplicaView): boolean =>
     moved.includes('store') &&

@@ -142,7 +142,7 @@ test.for([
   ['partial-partition', /true: 0 elections\n.*false: ([5-9]|\d\d) elections/],
   ['lease-reads', /readIndex: no stale read\nlease: .* was committed before/],
   ['sites', /\none site .* none\ntwo sites .* us\nthree sites .* eu or us or asia/],
-  ['external-etcd', /\nstacked .* 1 master down.*\narbiter .*\nexternal .* 0\.\d\d (\[\S+\] )?s/],
+  ['external-etcd', /\nstacked .*\narbiter .*\nexternal +0\.\d\d (\[\S+\] )?s[^]*\nstacked .* 1 master down/],
   ['rolling-upgrade', /master-0:(?=.*200).*404.*404.*\n.*\nafter master-2: 200 200 200/],
   ['load-balancer', /\nonly a ping .* [345]\d \(.*\nreadyz, 3.* [12]\d \(.*\nreadyz, 2.* 1?\d \(/],
   [
