@@ -419,7 +419,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Resumes a paused or throttled member or actor.
+   * Resumes a paused or throttled member or actor, also if a fault plan has done that to it.
    * @example await cluster.resume('master-0');
    */
   resume(name: string): Promise<void> {
@@ -464,11 +464,12 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Removes partitions and the network faults of `disturb`. Faults injected by fault plans are not affected.
+   * Ends all network faults: partitions, the faults of `disturb`, and those of running fault plans, which go on with
+   * their later steps.
    * @example await cluster.heal();
    */
   heal(): Promise<void> {
-    return this.#faults.links.heal();
+    return this.#faults.heal();
   }
 
   // --- Add and remove masters and nodes ------------------------------------------------------------------------------

@@ -50,8 +50,8 @@ export function addFaultCommands(add: AddCommand, take: TakeControl): void {
       take(options, { type: 'partition', groups: groups.map((group) => group.split(',').filter(Boolean)) }),
     );
   addDisturb(add, take);
-  add('heal', 'remove all partitions, and the network faults of `disturb`').action((options: Common) =>
-    take(options, { type: 'heal' }),
+  add('heal', 'end all partitions and other network faults, also those of running fault plans').action(
+    (options: Common) => take(options, { type: 'heal' }),
   );
 }
 

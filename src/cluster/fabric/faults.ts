@@ -6,7 +6,6 @@
  */
 
 import { memberOf } from '../../runtime/actor/address.ts';
-import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import { type Slowness, type SlownessOptions, slowdown } from '../../runtime/fabric/slowdown.ts';
 import { membersOf } from '../../runtime/fabric/topology.ts';
@@ -14,6 +13,8 @@ import { fullDisksOf } from '../../runtime/host/faults/faulty-disk.ts';
 import type { HostFaults } from '../../runtime/host/faults/host-faults.ts';
 import type { FaultRule } from '../../runtime/host/faults/link-faults.ts';
 import { etcdMember } from '../../store/protocol/etcd-member.ts';
+import { type FaultName, networkFaults } from '../faults/core/kinds.ts';
+import type { HealableFault } from '../faults/core/report.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import { replacedError } from '../topology/member-list.ts';
 import { findTarget, type MemberTarget, pathsOfTarget, pathsOn } from '../topology/targets.ts';
@@ -37,6 +38,8 @@ interface FaultSources extends PodFaultSources, MemberFaultSources {
   /** The names of the controllers that a leading master runs. */
   readonly controllers: readonly string[];
   readonly isSpawned: (name: string) => boolean;
+  /** Returns the faults of plans that are in effect. */
+  readonly planned: () => readonly HealableFault[];
 }
 
 /** The methods of `Faults` that only read. */
@@ -69,11 +72,12 @@ export class Faults {
   heldUntilMs = 0;
   readonly #members: MemberFaults;
   readonly #queue: LifecycleQueue;
-  readonly #fabric: Fabric;
+  readonly #fabric: FaultSources['fabric'];
   readonly #launcher: Launcher;
   readonly #nodes: FaultSources['nodes'];
   readonly #hasReplicas: boolean;
   readonly #roster: FaultSources['roster'];
+  readonly #planned: FaultSources['planned'];
   readonly #hostFaults = new Set<Partial<HostFaults>>();
   #shutdowns = 0;
 
@@ -86,6 +90,7 @@ export class Faults {
     this.#members = new MemberFaults(sources, this);
     this.#queue = sources.queue;
     this.#roster = roster;
+    this.#planned = sources.planned;
     this.#fabric = fabric;
     this.#launcher = launcher;
     this.#nodes = sources.nodes;
@@ -109,8 +114,39 @@ export class Faults {
     return this.#unlessStopping('pause', name, () => this.#members.pause(name, options));
   }
 
+  /** Ends a pause or a slowdown, whether a call or a plan has begun it. */
   resume(name: string): Promise<void> {
+    const planned = this.#plannedOn(name, this.#isHeldByEachFault(name) ? ['slow', 'pause'] : ['slow']);
+    return this.#withHealing(planned, this.resumeForPlan(name));
+  }
+
+  /** Resumes a member at the end of a plan's pause, without ending other faults of plans. */
+  resumeForPlan(name: string): Promise<void> {
     return this.#resume(name, () => this.#members.resume(name));
+  }
+
+  /** Ends all network faults, whether a call or a plan has begun them. */
+  heal(): Promise<void> {
+    const planned = this.#planned().filter(({ fault }) => networkFaults.includes(fault));
+    return this.#withHealing(planned, this.links.heal());
+  }
+
+  /** Returns whether a target stays killed or paused until each of its faults has ended. A member does not. */
+  #isHeldByEachFault(name: string): boolean {
+    return this.children.isChild(name) || this.pods.isPod(name);
+  }
+
+  #plannedOn(name: string, kinds: readonly FaultName[]): readonly HealableFault[] {
+    return this.#planned().filter(({ fault, targets }) => kinds.includes(fault) && targets.includes(name));
+  }
+
+  /** Heals faults of plans during a call. Rejects with ClusterOptionsError if one of them may still be in effect. */
+  async #withHealing(planned: readonly HealableFault[], call?: Promise<void>): Promise<void> {
+    if (planned.length === 0) return call;
+    const [reports] = await this.#fabric.drive(Promise.all([Promise.all(planned.map(({ heal }) => heal())), call]));
+    const stuck = reports.find(({ healError }) => healError !== undefined);
+    if (stuck !== undefined)
+      throw new ClusterOptionsError(`${stuck.fault} of ${stuck.targets.join(', ')} was not healed: ${stuck.healError}`);
   }
 
   /** Ends the pause or slowdown of a call whose `forMs` is over. */
@@ -135,7 +171,10 @@ export class Faults {
   }
 
   async restart(name: string, options: RestartOptions = {}): Promise<void> {
-    if (options.stop !== undefined && !this.children.isChild(name) && !this.pods.isPod(name)) {
+    if (this.#isHeldByEachFault(name)) {
+      const planned = this.#plannedOn(name, ['kill', 'pause']);
+      if (planned.length > 0) await this.#withHealing(planned);
+    } else if (options.stop !== undefined) {
       await this.#step('restart', name, () => this.#members.prepareRestart(name));
       this.#shutdowns += 1;
       // A graceful stop waits for the cluster, so it must not run as a step of the `LifecycleQueue`.

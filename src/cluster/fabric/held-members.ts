@@ -71,7 +71,7 @@ export class HeldMembers {
     for (const ended of this.#ended) {
       if (this.#paused.some((held) => this.#covers(held, ended))) continue;
       this.#ended.delete(ended);
-      await this.#faults.resume(ended);
+      await this.#faults.resumeForPlan(ended);
       await this.#pauseAgain(ended);
     }
   }

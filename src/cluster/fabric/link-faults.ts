@@ -100,8 +100,8 @@ export class LinkFaults {
   }
 
   /**
-   * Adds rules until `end` is called with them. `heal` and other partitions do not affect them. The caller must have
-   * bound the pod names in them with `PodFaults.bind`.
+   * Adds rules until `end` is called with them. Other partitions and this class's `heal` do not affect them. The
+   * caller must have bound the pod names in them with `PodFaults.bind`.
    */
   async add(rules: readonly FaultRule[], fault?: PlacedRule['fault']): Promise<void> {
     const pods = this.#podsIn(rules);

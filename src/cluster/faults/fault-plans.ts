@@ -26,7 +26,7 @@ import { namedTargets } from './core/named-targets.ts';
 import { type PlannedFaults, type PlannedStep, parseFaultPlan } from './core/parse-plan.ts';
 import type { FaultPlan } from './core/plan.ts';
 import { FaultPlanError, shown } from './core/plan-error.ts';
-import type { FaultProgress, FaultReport } from './core/report.ts';
+import type { FaultProgress, FaultReport, HealableFault, InjectedFault } from './core/report.ts';
 import type { SeenRequests } from './core/seen-requests.ts';
 import type { Membership, Needs } from './core/targets.ts';
 import { type Trigger } from './core/triggers.ts';
@@ -158,6 +158,26 @@ export class FaultPlans {
   async ended(): Promise<readonly FaultReport[]> {
     const reports = [...this.#running.values()].map(({ report }) => report);
     return this.#sources.fabric.drive(Promise.all(reports));
+  }
+
+  /**
+   * Heals the faults of running plans before their time is up, and resolves with their reports. Without options, it
+   * heals all faults that have a duration. `fault` selects one kind, and `targets` the faults with exactly these
+   * targets. The plans go on with their later steps.
+   * @example await cluster.faults.heal({ fault: 'slowDisk', targets: ['master-0'] });
+   */
+  async heal(options: Partial<Pick<InjectedFault, 'fault' | 'targets'>> = {}): Promise<readonly InjectedFault[]> {
+    const keyOf = (names: readonly string[]): string => JSON.stringify(names.toSorted());
+    const chosen = this.lasting().filter(
+      ({ fault, targets }) =>
+        fault === (options.fault ?? fault) && keyOf(targets) === keyOf(options.targets ?? targets),
+    );
+    return this.#sources.fabric.drive(Promise.all(chosen.map(({ heal }) => heal())));
+  }
+
+  /** Returns the faults of all plans that are in effect and have a duration. @internal */
+  lasting(): readonly HealableFault[] {
+    return [...this.#running.values()].flatMap(({ run }) => run.lasting());
   }
 
   /**

@@ -1,7 +1,7 @@
 /**
  * Runs one fault plan in the cluster's time. Each step waits for its own event and each fault for its own end, so
- * faults overlap as the plan says. Every fault that was injected is healed: at its end, when the run is aborted, or
- * when the run fails.
+ * faults overlap as the plan says. Every fault that was injected is healed: at its end, when somebody ends it
+ * early, when the run is aborted, or when the run fails.
  *
  * If the cluster is forked during the run, the fork runs the rest of the plan. It goes through the same steps again,
  * with the record of what has already happened.
@@ -13,7 +13,7 @@ import type { ClusterEvent } from '../events.ts';
 import type { ClusterFabric } from '../fabric/cluster-fabric.ts';
 import { aimedAt } from './core/actions.ts';
 import type { PlannedFaults, PlannedStep } from './core/parse-plan.ts';
-import type { FaultProgress, FaultReport, InjectedFault } from './core/report.ts';
+import type { FaultProgress, FaultReport, HealableFault, InjectedFault } from './core/report.ts';
 import { SeenRequests } from './core/seen-requests.ts';
 import { beginsOf, momentsOf } from './core/timing.ts';
 import { type Trigger } from './core/triggers.ts';
@@ -42,6 +42,13 @@ interface BegunFault {
   readonly untilMs: number | null;
 }
 
+/** A fault that is being injected, is in effect, or is being healed. */
+interface OpenFault extends Pick<InjectedFault, 'fault'> {
+  /** Ends the fault early when it emits. The end can come while the fault is still being injected. */
+  readonly end$: Subject<unknown>;
+  readonly ended: Promise<InjectedFault>;
+}
+
 type Outcome = Pick<InjectedFault, 'prevented' | 'healError' | 'missed'>;
 
 /** One time that the anchor of a step has happened. The anchor is what the step waits for, such as its `when`. */
@@ -67,6 +74,7 @@ export class FaultRun {
   /** The faults that have begun, by name, and the names of those that are over. */
   readonly #begun = new Map<string, BegunFault>();
   readonly #over = new Set<string>();
+  readonly #open = new Map<string, OpenFault>();
   /** The indexes of the steps that have given up waiting for their message or event. */
   readonly #givenUp = new Set<number>();
   /** The requests that were sent while a step waited for one, by the index of the step. */
@@ -134,6 +142,19 @@ export class FaultRun {
     this.#cancelTimeout();
     const faults = this.#faults.toSorted((left, right) => left.fromMs - right.fromMs || left.step - right.step);
     return { seed: plan.seed, fromMs: this.#startedMs, untilMs: fabric.trueMs(), isAborted: this.#isAborted, faults };
+  }
+
+  /** Returns the faults that are in effect and have a duration. */
+  lasting(): readonly HealableFault[] {
+    return [...this.#open].flatMap(([name, { fault, end$, ended }]) => {
+      const begun = this.#begun.get(name);
+      if (begun === undefined || begun.untilMs === null) return [];
+      const heal = (): Promise<InjectedFault> => {
+        end$.next(null);
+        return ended;
+      };
+      return [{ fault, targets: begun.injection.targets, untilMs: begun.untilMs, heal }];
+    });
   }
 
   /** In a fork, ends a wait that this run had begun in the original cluster, because its timer has fired. */
@@ -241,19 +262,24 @@ export class FaultRun {
       if (this.#over.has(name)) continue;
       if (!this.#begun.has(name)) await this.#wait(`${name} begins`, beganMs + delayMs);
       if (this.#isAborted && !this.#begun.has(name)) continue;
-      faults.push(this.#runFault(aimed, name, own).then(() => this.#over.add(name)));
+      const end$ = new ReplaySubject<unknown>(1);
+      const ended = this.#runFault(aimed, name, own, end$);
+      this.#open.set(name, { fault: step.fault, end$, ended });
+      const close = (): void => {
+        this.#open.delete(name);
+        this.#over.add(name);
+      };
+      faults.push(ended.then(close));
     }
     await Promise.all(faults);
     this.#setBusy(-1);
   }
 
-  async #runFault(step: PlannedStep, name: string, random: Random): Promise<void> {
+  async #runFault(step: PlannedStep, name: string, random: Random, end$: Subject<unknown>): Promise<InjectedFault> {
     const known = this.#begun.get(name);
     const fromMs = known?.fromMs ?? this.#sources.fabric.trueMs();
     const number = known?.number ?? this.#takeNumber();
     let injection = known?.injection ?? notInjected;
-    // The end can come while the fault is still being injected.
-    const end$ = new ReplaySubject<Occurrence>(1);
     const listening = (step.until === null ? NEVER : this.#sources.occurrences$(step.until)).subscribe(end$);
     let outcome: Outcome = { prevented: null };
     let missed: string | null = null;
@@ -277,7 +303,12 @@ export class FaultRun {
       outcome = this.#begun.has(name) ? { prevented: null, healError: message } : { prevented: message };
     }
     listening.unsubscribe();
-    this.#note(step, number, { targets: injection.targets, fromMs, ...outcome, ...(missed !== null && { missed }) });
+    return this.#note(step, number, {
+      targets: injection.targets,
+      fromMs,
+      ...outcome,
+      ...(missed !== null && { missed }),
+    });
   }
 
   /** Advances a rollout or drain periodically, until its duration is over and it has nothing left to wait for. */
@@ -285,7 +316,7 @@ export class FaultRun {
     name: string,
     injection: Injection,
     untilMs: number,
-    end$: Observable<Occurrence>,
+    end$: Observable<unknown>,
   ): Promise<Outcome> {
     const { fabric, injector } = this.#sources;
     let dueMs = untilMs;
@@ -309,7 +340,7 @@ export class FaultRun {
   }
 
   /** Waits for the end of a fault. Resolves with the error of a trigger that cannot be watched, or with null. */
-  async #waitForEnd(name: string, untilMs: number, end$: Observable<Occurrence>): Promise<string | null> {
+  async #waitForEnd(name: string, untilMs: number, end$: Observable<unknown>): Promise<string | null> {
     const listening = new Subscription();
     const failure = await new Promise<string | null>((resolve) => {
       const cancel = this.#waits.begin(`${name} ends`, untilMs, () => resolve(null));
@@ -373,10 +404,11 @@ export class FaultRun {
     { index: step, fault }: PlannedStep,
     number: number,
     reported: Pick<InjectedFault, 'targets' | 'fromMs' | 'prevented' | 'healError' | 'missed'>,
-  ): void {
+  ): InjectedFault {
     const ended = { step, fault, untilMs: this.#sources.fabric.trueMs(), ...reported };
     this.#faults.push(ended);
     this.#sources.onFault({ number, ...ended });
+    return ended;
   }
 
   /** Resolves at the given time, or when the run is aborted. */

@@ -104,6 +104,7 @@ export class Findings {
         layers: layersOf(failed.trial),
         file,
         stoppedAfter: failed.stoppedAfter,
+        firstFaultMs: failed.coverage?.firstFaultMs,
         ...origin,
       };
       all.set(kind, found);

@@ -8,7 +8,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { findPackaged } from '../../support/installed.ts';
 
 const program = findPackaged('chromium');
-export const screens = { laptop: { width: 1366, height: 768 }, phone: { width: 390, height: 844 } };
+export const screens = { laptop: { width: 1280, height: 768 }, phone: { width: 390, height: 844 } };
 
 /** The time limit allows for a browser and a cluster on two busy CPUs. */
 export function browserTest(title: string, body: () => Promise<void>): void {

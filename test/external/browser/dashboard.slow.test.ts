@@ -163,3 +163,81 @@ browserTest('with seven masters, pods move between nodes, and tables follow obje
   await textOf(dialog).toContain('pin: <redacted>');
   expect(await page.locator('img').count()).toBe(0);
 });
+
+browserTest('faults from the form are listed while they last, and can be ended early', async () => {
+  const { cluster, page } = await start({ masters: 3, nodes: 1 });
+  const form = page.getByRole('form', { name: 'Inject a fault' });
+  const inEffect = page.getByRole('list', { name: 'Faults in effect' });
+  const isCutOff = async () => (await cluster.status()).masters.map(({ cutOffFrom = [] }) => cutOffFrom.length > 0);
+  const inject = async (kind: string, target?: string) => {
+    await form.getByLabel('Kind').selectOption(kind);
+    if (target !== undefined) await form.getByLabel('target').fill(target);
+    await form.getByLabel('for', { exact: true }).fill('1h');
+    await click(form, 'Inject');
+    await textOf(inEffect).toContain(`${kind} master-`);
+  };
+  await inject('slowDisk', 'master-1');
+  await inject('isolate', 'master-2');
+  await textOf(card(page, 'master-2')).toContain('it is cut off');
+  await textOf(inEffect).toMatch(/slowDisk master-1\d+ s left.*isolate master-2\d+ s left/);
+  await look(page, 'dashboard-faults');
+  await click(page, 'Heal partitions');
+  await textOf(inEffect).not.toContain('isolate');
+  expect(await isCutOff()).toEqual([false, false, false]);
+  await click(page, 'End slowDisk master-1');
+  await textOf(inEffect).toBe('');
+
+  // The first is the example of the form, and the second is what the command `partition` takes.
+  for (const groups of [undefined, 'master-0 master-1,master-2']) {
+    await inject('partition', groups);
+    expect(await isCutOff()).toEqual([true, true, true]);
+    await click(page, 'End partition master-0, master-1, master-2');
+    await textOf(inEffect).toBe('');
+    expect(await isCutOff()).toEqual([false, false, false]);
+  }
+});
+
+browserTest('a search finds a pod behind 1,100 others, by each name that the page has for it', async () => {
+  const { cluster, page } = await start({ masters: 1, nodes: 2 });
+  await cluster.apply(deployment('web', 1));
+  const spec = { containers: [{ name: 'main', image: 'nginx' }], schedulerName: 'nobody' };
+  await cluster.apply(
+    Array.from({ length: 1_100 }, (_, index) => ({
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { name: `a-${index}` },
+      spec,
+    })),
+  );
+  const objects = section(page, 'Objects');
+  await textOf(objects).toContain('These are the first 500 objects');
+  const button = section(page, 'Nodes').getByRole('button', { name: /^default\/web-.*: ready$/ });
+  const tooltip = await button.getAttribute('title');
+  const [, name] = /\/(.*):/.exec(tooltip);
+  const shown = await button.textContent();
+  expect(shown).toBe(`web-…-${name.slice(-5)}`);
+  for (const find of [name, shown, tooltip]) {
+    await page.getByLabel('Find an object').fill('nothing');
+    await textOf(objects).toContain('No objects found');
+    await page.getByLabel('Find an object').fill(find);
+    await textOf(objects.locator('tbody tr')).toMatch(new RegExp(`^default${name}.*$`));
+  }
+  await page.getByLabel('Find a node').fill('NODE-1');
+  await textOf(page.locator('.nodes > li')).toMatch(/^node-1.*$/);
+  await look(page, 'dashboard-search');
+});
+
+browserTest('"Back to now" ends Play, and a double click adds one master', async () => {
+  const { cluster, page } = await start({ masters: 1, nodes: 0 });
+  const picture = section(page, 'The last minutes');
+  await picture.getByLabel('Speed').selectOption('0.02');
+  await click(picture, 'Play');
+  await click(picture, 'Back to now');
+  await textOf(picture).toMatch(/Play(?!.*The picture shows the past)/);
+
+  const commands: string[] = [];
+  page.on('request', (request) => request.method() === 'POST' && commands.push(request.postDataJSON().type));
+  await page.getByRole('button', { name: 'Add a master' }).dblclick();
+  await textOf(card(page, 'master-1')).toMatch(/^master-1ready/);
+  expect([commands, cluster.masters().length]).toEqual([['addMaster'], 2]);
+});

@@ -1,7 +1,11 @@
-/** The page of a search, from made-up reports. */
-import { expect } from 'vitest';
+/** The page of a search, from made-up reports and from a real one. */
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished } from 'vitest';
 import { fuzzPage } from '../../../src/lab/fuzz/core/fuzz-page.ts';
 import { reportHtml } from '../../../src/lab/reports/report-html.ts';
+import { fuzz } from '../../../src/lab.ts';
 import { reportWith, singleFaultsAt } from '../../support/fuzz-reports.ts';
 import { browserTest, openHtml } from './browser.ts';
 import { lookAtDrawings } from './drawings.ts';
@@ -48,7 +52,7 @@ browserTest('the faults of requests, pods and nodes fit the screen together', as
 
 browserTest('a fault that broke the test has a mark of its own, and the headline names it with the error', async () => {
   const singleFaults = [
-    { place: 'node-0', fault: 'cut the power', duration: 'brief', runs: 3, failures: 2 },
+    { place: 'node-0', fault: 'kill the node', duration: 'brief', runs: 3, failures: 2 },
     { place: 'node-0', fault: 'drain', duration: '', runs: 1, failures: 0 },
   ];
   const placed = { steps: [{ at: '1s', kill: 'node-0', for: '20ms' }] };
@@ -61,4 +65,52 @@ browserTest('a fault that broke the test has a mark of its own, and the headline
     'tried in 1 run',
   ]);
   await lookAtDrawings(page, 'grid-failing');
+});
+
+/** The service counts in a file that it never flushes. */
+const counter = `import { appendFileSync, statSync } from 'node:fs';
+import { createServer } from 'node:http';
+createServer((_, response) => {
+  appendFileSync('/data/count', '.');
+  response.end(String(statSync('/data/count').size));
+}).listen(80);`;
+
+const counterTest = (image: string) => `const seen = new Set();
+async function count() {
+  const number = await (await fetch('http://counter/', { method: 'POST' })).text();
+  if (seen.has(number)) throw new Error('a number came twice');
+  seen.add(number);
+}
+const metadata = { name: 'counter', labels: { app: 'counter' } };
+const containers = [{ name: 'main', image: 'counter', volumeMounts: [{ name: 'data', mountPath: '/data' }] }];
+export default {
+  runtime: 'worker',
+  nodes: 1,
+  images: { counter: ${JSON.stringify(image)} },
+  async setup(cluster) {
+    await cluster.apply([
+      { apiVersion: 'v1', kind: 'Service', metadata, spec: { selector: metadata.labels, ports: [{ port: 80 }] } },
+      { apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers, volumes: [{ name: 'data', hostPath: { path: '/data' } }] } },
+    ]);
+    await cluster.waitFor('pod/counter', 'Ready');
+  },
+  workloads: [{ run: count, rate: 5 }],
+  seconds: 2,
+};`;
+
+browserTest('the grid, the plan and the trace of a real failure agree on the fault and its time', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'threemaster-grid-'));
+  onTestFinished(() => rm(folder, { recursive: true, force: true }));
+  const [image, module, reportFile] = ['counter.mjs', 'test.mjs', 'report.html'].map((name) => join(folder, name));
+  await writeFile(image, counter);
+  await writeFile(module, counterTest(image));
+  await fuzz(module, { runs: 100, failuresMax: 1, threads: 1, folder, reportFile });
+  const page = await openHtml(await readFile(reportFile, 'utf8'));
+  const textOf = (name: string) => page.getByRole('region', { name, exact: true }).textContent();
+  expect(await textOf('Result')).toMatch(/^Violated.*a number came twice.*kill node-0/);
+  const failing = page.locator('[data-column]', { has: page.getByRole('img', { name: 'broke the test' }) });
+  expect(await failing.getAttribute('data-column')).toMatch(/kill .*node/);
+  const [, time] = /its first fault is at (\d+\.\d+ s)/.exec(await textOf('Report'));
+  expect(await textOf('Report')).toMatch(new RegExp(`${time} +node-0 +killed`));
+  await lookAtDrawings(page, 'grid-real');
 });

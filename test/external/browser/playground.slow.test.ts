@@ -136,8 +136,7 @@ browserTest('a custom cluster of seven masters supports manifests, faults, stepp
   await page.getByLabel('Election timeout').fill('1');
   await look(page, 'playground-setup');
   await click(page, 'Start');
-  await textOf(page.getByRole('alert')).toContain('timing.electionTimeoutMs');
-  await click(page, 'Your own cluster');
+  await textOf(page.getByRole('alert')).toContain('Election timeout must be');
   await page.getByLabel('Election timeout').fill('400');
   await click(page, 'Start');
   await textOf(card(page, 'master-6')).toContain('ready');
@@ -183,4 +182,116 @@ browserTest('a custom cluster of seven masters supports manifests, faults, stepp
 
   await other.evaluate("location.hash = location.hash.replace(/hash=\\w+/, 'hash=0')");
   await textOf(guideOf(other)).toContain('This run differs from that of the link');
+});
+
+const nowOf = async (page: Page) => Number.parseFloat(await page.getByRole('timer').textContent());
+
+async function pauseTime(page: Page): Promise<void> {
+  await click(page, 'Pause time');
+  await page.getByRole('button', { name: 'Play', exact: true }).waitFor();
+}
+
+browserTest('a reload returns to where the run was, with all its actions', async () => {
+  const page = await open('#nodes=1');
+  await textOf(card(page, 'node-0')).toContain('ready');
+  await page.getByLabel('Speed').selectOption('100');
+  await expect.poll(() => nowOf(page), { timeout: 120_000 }).toBeGreaterThan(100);
+  await click(page, 'Kill master-1');
+  await textOf(card(page, 'master-1')).toContain('down');
+  await pauseTime(page);
+  await click(page, 'Next message');
+  await textOf(page.getByLabel('Messages of the last step')).toContain(' → ');
+  const [paused, logs] = [await nowOf(page), await page.locator('.logs').textContent()];
+
+  await page.reload();
+  await expect.poll(() => nowOf(page), { timeout: 60_000 }).toBe(paused);
+  await textOf(page.locator('.logs')).toBe(logs);
+  expect(await page.getByLabel('Speed').inputValue()).toBe('100');
+  await click(page, 'Kill node-0');
+  await textOf(page.locator('.actions')).toMatch(/^Actions: 2.*kill node-0.*kill master-1/);
+
+  await page.getByLabel('Speed').selectOption('1');
+  await click(page, 'Play');
+  await expect.poll(() => nowOf(page)).toBeGreaterThan(paused + 1);
+  await page.reload();
+  await expect.poll(() => nowOf(page), { timeout: 60_000 }).toBeGreaterThan(paused + 3);
+  expect(decodeURIComponent(await (await repeat(page, 'reloaded')).url())).toMatch(/master-1.*node-0/);
+});
+
+browserTest('the manifest dialog keeps its text and paused time, and names what it has applied', async () => {
+  const page = await open('#nodes=0');
+  await textOf(card(page, 'master-0')).toContain('ready');
+  await pauseTime(page);
+  const paused = await nowOf(page);
+  const [yaml, alert] = [page.getByLabel('YAML'), page.getByRole('alert')];
+  await click(page, 'Apply a manifest');
+  await yaml.fill('kind: [');
+  await page.keyboard.press('Escape');
+  await yaml.waitFor({ state: 'detached' });
+  await click(page, 'Apply a manifest');
+  expect(await yaml.inputValue()).toBe('kind: [');
+  await click(page, 'Apply');
+  await textOf(alert).toMatch(/^error parsing manifest/);
+  expect(await nowOf(page)).toBe(paused);
+
+  const configMaps = (...names: string[]) =>
+    names.map((name) => `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: ${name} }\n`).join('---\n');
+  await yaml.fill(configMaps('first', 'NOT_A_NAME', 'third'));
+  await click(page, 'Apply');
+  await textOf(alert).toMatch(/^Only a part was applied: ConfigMap first\. The error: .*NOT_A_NAME/);
+  await look(page, 'playground-partly-applied');
+  await yaml.fill(configMaps('second'));
+  await click(page, 'Apply');
+  await yaml.waitFor({ state: 'detached' });
+  await textOf(page.locator('.actions')).toMatch(/^Actions: 2.*done after/);
+  expect(await page.locator('.play').textContent()).toBe('Play');
+  expect(await nowOf(page)).toBeLessThan(paused + 1);
+});
+
+browserTest('settings with which no cluster starts get a message in the form, and the run stays', async () => {
+  const page = await open();
+  await textOf(guideOf(page)).toContain('Kill master-');
+  const address = page.url();
+  await click(page, 'Your own cluster');
+  for (const [heartbeat, election, message] of [
+    ['70000', '', /^Heartbeat must be a multiple of 10 from 10 to \d+, not 70000\.$/],
+    ['500', '100', /^Election timeout must be .* from 2500 .*, not 100\. It must last at least five heartbeats\.$/],
+  ] as const) {
+    await page.getByLabel('Heartbeat').fill(heartbeat);
+    await page.getByLabel('Election timeout').fill(election);
+    await click(page, 'Start');
+    await textOf(page.getByRole('dialog').getByRole('alert')).toMatch(message);
+  }
+  await look(page, 'playground-refused-setup');
+  await click(page, 'Close');
+  expect([page.url(), await guideOf(page).textContent()]).toEqual([address, expect.stringContaining('Kill master-')]);
+});
+
+browserTest('a long fault ends early, and until then the guide and the vote counts are readable and true', async () => {
+  const page = await open();
+  await textOf(guideOf(page)).toContain('Kill master-');
+  const form = page.getByRole('form', { name: 'Inject a fault' });
+  const inEffect = page.getByRole('list', { name: 'Faults in effect' });
+  for (const kind of ['slowDisk', 'isolate']) {
+    await form.getByLabel('Kind').selectOption(kind);
+    await form.getByLabel('for', { exact: true }).fill('1h');
+    await click(form, 'Inject');
+    await textOf(inEffect).toContain(kind);
+  }
+  await textOf(guideOf(page)).toContain('2 of 4Waiting for an action to end: inject slowDisk');
+  await textOf(page.locator('.replica')).toMatch(/cut off pre-votes: 1 of 2 needed/);
+  await pauseTime(page);
+  const clipped =
+    "[...document.querySelectorAll('.replica > p, .vote')].filter((each) => each.scrollWidth > each.clientWidth).length";
+  for (const width of [1_280, 1_000, 700]) {
+    await page.setViewportSize({ width, height: 768 });
+    expect(await page.evaluate(clipped), `at ${width} px`).toBe(0);
+  }
+  await look(page, 'playground-faults');
+  await click(page, 'Play');
+  await click(page, 'Heal partitions');
+  await textOf(page.locator('.logs')).not.toContain('cut off');
+  await inEffect.getByRole('button', { name: /^End slowDisk/ }).click();
+  await textOf(inEffect).toBe('');
+  await repeat(page, 'ended-early');
 });

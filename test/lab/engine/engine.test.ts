@@ -44,6 +44,18 @@ test('a search ends at its limits, and at the first error', async () => {
   expect(begun).toEqual([1, 2]);
 });
 
+test.each([
+  ['master-0 master-1,master-2', ['master-0', ['master-1', 'master-2']]],
+  ['master-0, node-0 master-1', [['master-0', 'node-0'], 'master-1']],
+  ['master-0 | master-1, master-2', ['master-0', ['master-1', 'master-2']]],
+  ['leader|random node', ['leader', 'random node']],
+  ['[master-0, [master-1, master-2]]', ['master-0', ['master-1', 'master-2']]],
+])('a partition can be entered as %s', (target, partition) => {
+  expect(planOfEnteredFault({ kind: 'partition', target, fields: ['for=1s'] }).steps).toEqual([
+    { partition, for: '1s' },
+  ]);
+});
+
 test('each kind of fault has a text form', () => {
   expect(describeKinds().map(({ name }) => name)).toEqual(faultNames);
   expect(

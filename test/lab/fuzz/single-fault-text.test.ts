@@ -110,12 +110,12 @@ test('a failure comes first, and a doubt is no pass', () => {
 });
 
 test('the text lists the faults that broke the test, and the headline has the error and the plan', () => {
-  const failing = [row('node-0', 'cut the power', 'brief', 3, 2), row('node-1', 'cut the power', 'brief', 1, 1)];
+  const failing = [row('node-0', 'kill the node', 'brief', 3, 2), row('node-1', 'kill the node', 'brief', 1, 1)];
   const placed = { steps: [{ at: '1s', kill: 'node-0', for: '20ms' }] };
   const report = reportWith({ singleFaults: [...singleFaults, ...failing] }, [{ ...failure, placed, error: 'a\nb' }]);
   expect(report.text.split('\n').slice(-3, -1)).toEqual([
     'Single faults that broke the test:',
-    '  cut the power (brief): node-0; node-1',
+    '  kill the node (brief): node-0; node-1',
   ]);
   expect(fuzzPage(report, 60).result).toBe(
     'Violated within 40 runs: “a”, with the fault plan: kill node-0 for 20ms at 1s.',

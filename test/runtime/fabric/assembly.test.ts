@@ -208,6 +208,7 @@ test('a paused target is resumed by the same name after the actors on its thread
     etcdServers: () => ({}),
     nodes: () => [],
     tcpMembers: () => [],
+    planned: () => [],
   });
   await faults.pause('store');
   await launcher.removeDesigns([design('apiserver')]);

@@ -1,5 +1,5 @@
 /** The promises of `Cluster` in docs/reference/api/cluster.md about members, faults and reports, in both modes. */
-import { filter, firstValueFrom, type Observable, share } from 'rxjs';
+import { filter, firstValueFrom, type Observable, share, skip } from 'rxjs';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { Cluster, type ClusterOptions, putKey, revisionIs } from '../../../src/index.ts';
 import { first } from './store-api.ts';
@@ -98,19 +98,59 @@ export function testClusterApi(options: ClusterOptions): void {
     expect(await disturbed()).toEqual([false, false, false]);
   });
 
-  test('heal ends partitions and disturbances, but not the faults of a plan', async () => {
-    const began = firstValueFrom(cluster.events$.pipe(filter(({ type }) => type === 'faultBegan')));
-    const ending = new AbortController();
-    const plan = cluster.faults.run({ steps: [{ isolate: 'master-2', for: '1h' }] }, { signal: ending.signal });
+  /** Begins a plan, and resolves when its first `count` faults are in effect. */
+  async function begin(steps: object[], count = steps.length) {
+    const begins$ = cluster.events$.pipe(filter(({ type }) => type === 'faultBegan'));
+    const began = firstValueFrom(begins$.pipe(skip(count - 1)));
+    const report = cluster.faults.run({ steps });
     await began;
+    return { report };
+  }
+
+  test('heal ends all network faults, and a plan goes on with its other faults and later steps', async () => {
+    const { report } = await begin(
+      [
+        { isolate: 'master-2', for: '1h', name: 'cut' },
+        { delay: 'master-1', by: '1ms', for: '1h' },
+        { skewClock: 'master-0', by: '1ms', for: '1h' },
+        { after: 'cut', compact: 'history' },
+      ],
+      3,
+    );
     await cluster.partition(['master-0'], ['master-1']);
     await cluster.disturb({ from: 'master-0', to: 'master-1', delayMinMs: 1 });
     await cluster.heal();
-    const { masters } = await cluster.status();
-    expect(masters[0].cutOffFrom ?? []).not.toContain('master-1');
-    expect([(await cutOff())[2], await disturbed()]).toEqual([true, [false, false, false]]);
-    ending.abort();
-    await plan;
+    expect([...(await cutOff()), ...(await disturbed())]).not.toContain(true);
+    expect(await cluster.faults.heal()).toMatchObject([{ fault: 'skewClock', targets: ['master-0'] }]);
+    const { faults, isAborted } = await report;
+    expect([faults.length, faults.at(-1).fault, isAborted]).toEqual([4, 'compact', false]);
+  });
+
+  test('faults.heal ends only the faults of the given kind and targets', async () => {
+    const { report } = await begin([
+      { slowDisk: 'master-0', by: '1ms', for: '1h' },
+      { slowDisk: ['master-1', 'master-0'], by: '1ms', for: '1h' },
+      { kill: 'master-2/scheduler', for: '1h' },
+    ]);
+    const stepsOf = async (options: object) => (await cluster.faults.heal(options)).map(({ step }) => step);
+    expect(await stepsOf({ fault: 'kill', targets: ['master-0'] })).toEqual([]);
+    expect(await stepsOf({ targets: ['master-0', 'master-1'] })).toEqual([1]);
+    expect(await stepsOf({ fault: 'kill' })).toEqual([2]);
+    expect(cluster.inspection.faults.isRunning('master-2/scheduler')).toBe(true);
+    await expect(stepsOf({ fault: 'kil' })).rejects.toThrow('fault must be');
+    expect(await stepsOf({})).toEqual([0]);
+    await report;
+  });
+
+  test.each([
+    ['resume', 'master-1', { slow: 'master-1', run: '90ms', of: '100ms' }],
+    ['resume', 'master-1/controllers/job', { pause: 'master-1/controllers/job' }],
+    ['restart', 'master-1/controllers/job', { kill: 'master-1/controllers/job' }],
+  ])('%s of %s ends the fault of a plan', async (call, name, fault) => {
+    const { report } = await begin([{ ...fault, for: '1h' }]);
+    await cluster[call](name);
+    expect(await cluster.faults.heal()).toEqual([]);
+    await report;
   });
 
   test('a master is listed while it is a member, and repeated changes do nothing', async () => {

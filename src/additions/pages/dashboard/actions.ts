@@ -4,6 +4,8 @@ import type { ControlCommand } from '../../../cli/core/control.ts';
 import { planOfEnteredFault } from '../../../cluster/faults/core/entered-fault.ts';
 import type { RunningCluster } from '../../../cluster/lifecycle/running-cluster.ts';
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
+import { problemOfFaults, problemOfHealing } from './core/fault-views.ts';
+import type { HealFault } from './core/source.ts';
 
 /**
  * Executes a command. Rejects with ClusterOptionsError if there is no button for it, and with the errors of the Cluster
@@ -11,7 +13,7 @@ import { ClusterOptionsError } from '../../../cluster/options/options.ts';
  */
 export async function executeCommand(
   { faults, faultPlans, masters }: RunningCluster,
-  command: ControlCommand,
+  command: ControlCommand | HealFault,
 ): Promise<void> {
   switch (command.type) {
     case 'kill':
@@ -21,15 +23,12 @@ export async function executeCommand(
       return faults[command.type](command.member);
     case 'partition':
       return faults.links.partition(command.groups);
-    case 'injectFault': {
-      const {
-        faults: [fault],
-      } = await faultPlans.run(planOfEnteredFault(command));
-      if (typeof fault?.prevented === 'string') throw new ClusterOptionsError(fault.prevented);
-      return;
-    }
+    case 'injectFault':
+      return rejectProblem(problemOfFaults((await faultPlans.run(planOfEnteredFault(command))).faults));
+    case 'healFault':
+      return rejectProblem(problemOfHealing(await faultPlans.heal({ fault: command.fault, targets: command.targets })));
     case 'heal':
-      return faults.links.heal();
+      return faults.heal();
     case 'addMaster':
       await masters.add();
       return;
@@ -38,4 +37,8 @@ export async function executeCommand(
     default:
       throw new ClusterOptionsError(`a dashboard has no button for ${command.type}`);
   }
+}
+
+function rejectProblem(problem: string | null): void {
+  if (problem !== null) throw new ClusterOptionsError(problem);
 }

@@ -19,7 +19,7 @@ import type { ApiServerProtocol } from '../../../kubernetes/protocol/apiserver.t
 import { actorAt } from '../../../runtime/actor/protocol.ts';
 import { logBytesMax, logLinesMax, tableRowsMax } from './core/limits.ts';
 import type { KindView, LogView, TableView, WhyView } from './core/messages.ts';
-import { kindViews, tableView, whyView, yamlView } from './core/object-views.ts';
+import { firstRows, kindViews, tableView, whyView, yamlView } from './core/object-views.ts';
 
 export class DashboardObjects {
   readonly #cluster: RunningCluster;
@@ -35,13 +35,14 @@ export class DashboardObjects {
 
   /**
    * Resolves with a table of objects, as `kubectl get` shows them. The parameters can limit it to one namespace, to one
-   * node, or to events about one object.
+   * node, to events about one object, or to the rows that match a search. It reads the list in chunks until the table
+   * is full, or until nobody waits for it any more.
    */
-  async table(asked: URLSearchParams): Promise<TableView> {
+  async table(asked: URLSearchParams, signal: AbortSignal): Promise<TableView> {
     const node = asked.get('node');
     const about = asked.get('about');
-    const parameters = {
-      limit: String(tableRowsMax),
+    const selection = {
+      limit: String(tableRowsMax + 1),
       ...(node === null ? {} : { fieldSelector: `spec.nodeName=${node}` }),
       ...(about === null
         ? {}
@@ -49,8 +50,17 @@ export class DashboardObjects {
     };
     const { info } = await this.#cluster.api.referenceOf(`${asked.get('resource') ?? ''}/`);
     const namespace = asked.get('namespace') ?? '';
-    const request = buildRequest('list', info, { namespace }, { parameters, output: 'table' });
-    return tableView((await this.#cluster.api.request(request)) as unknown as Table);
+    const found: TableView['rows'][number][] = [];
+    for (let parameters: Readonly<Record<string, string>> = selection; ; ) {
+      signal.throwIfAborted();
+      const request = buildRequest('list', info, { namespace }, { parameters, output: 'table' });
+      const chunk = (await this.#cluster.api.request(request)) as unknown as Table;
+      const { columns, rows, isCut } = tableView(chunk, asked.get('find') ?? '');
+      found.push(...rows);
+      if (isCut) return { ...firstRows(columns, found), isCut };
+      if (found.length > tableRowsMax || !chunk.metadata.continue) return firstRows(columns, found);
+      parameters = { ...selection, continue: chunk.metadata.continue };
+    }
   }
 
   async yaml(asked: URLSearchParams): Promise<string> {

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { createSecureServer, type Http2ServerRequest, type Http2ServerResponse } from 'node:http2';
 import { tap } from 'rxjs';
 import { utf8Text } from '../../../base/bytes.ts';
-import { controlBodyMax, parseControlCommand } from '../../../cli/core/control.ts';
+import { controlBodyMax } from '../../../cli/core/control.ts';
 import { describeKinds } from '../../../cluster/faults/core/entered-fault.ts';
 import { FaultPlanError } from '../../../cluster/faults/core/plan-error.ts';
 import type { RunningCluster } from '../../../cluster/lifecycle/running-cluster.ts';
@@ -22,8 +22,11 @@ import { listenAt, OpenSockets } from '../../../platform/io/sockets/listening.ts
 import { executeCommand } from './actions.ts';
 import { actorsView } from './core/actors-view.ts';
 import { type BoardTexts, changeBetween } from './core/board-texts.ts';
+import { parseCommand } from './core/commands.ts';
+import { faultViews } from './core/fault-views.ts';
 import { type Guard, judge, pageHeaders } from './core/guard.ts';
 import { pageStreamsMax } from './core/limits.ts';
+import type { FaultView } from './core/messages.ts';
 import { type EventSource, streamEvents } from './event-stream.ts';
 import { DashboardFeed } from './feed.ts';
 import { DashboardObjects } from './objects.ts';
@@ -118,12 +121,14 @@ class Pages {
         return end(response, 200, json, JSON.stringify(this.#feed.recording()));
       case '/fault-kinds':
         return end(response, 200, json, JSON.stringify(describeKinds()));
+      case '/faults':
+        return end(response, 200, json, JSON.stringify(this.#faults()));
       case '/actors':
         return end(response, 200, json, JSON.stringify(actorsView(await this.#actors(), asked.get('find') ?? '')));
       case '/kinds':
         return end(response, 200, json, JSON.stringify(await this.#objects.kinds()));
       case '/table':
-        return end(response, 200, json, JSON.stringify(await this.#objects.table(asked)));
+        return end(response, 200, json, JSON.stringify(await this.#objects.table(asked, closingOf(response))));
       case '/yaml':
         return end(response, 200, text, await this.#objects.yaml(asked));
       case '/why':
@@ -135,6 +140,10 @@ class Pages {
     }
   }
 
+  #faults(): readonly FaultView[] {
+    return faultViews(this.#cluster.faultPlans.lasting(), this.#cluster.parts.fabric.trueMs());
+  }
+
   #actors(): Promise<readonly ActorInfo[]> {
     const { parts, faults, deadLetters } = this.#cluster;
     return readActors({ ...parts, faults, deadLetters });
@@ -143,7 +152,7 @@ class Pages {
   #control(request: Http2ServerRequest, response: Http2ServerResponse): Promise<void> {
     return new Promise((resolve, reject) => {
       const take = async (body: Uint8Array): Promise<void> => {
-        const parsed = parseControlCommand(utf8Text(body));
+        const parsed = parseCommand(utf8Text(body));
         if (parsed.type === 'malformed') return end(response, 400, text, `${parsed.message}\n`);
         await executeCommand(this.#cluster, parsed.command);
         end(response, 200, json, '{}');
@@ -202,6 +211,12 @@ class Pages {
     };
     return { changes$, next };
   }
+}
+
+function closingOf(response: Http2ServerResponse): AbortSignal {
+  const closed = new AbortController();
+  response.on('close', () => closed.abort());
+  return closed.signal;
 }
 
 function htmlHeaders(): object {

@@ -55,6 +55,8 @@ function codeOf(call: Call, waiting: ReadonlySet<Holder>): string {
     case 'heal':
     case 'addMaster':
       return invoked(`cluster.${call.type}`);
+    case 'healFault':
+      return invoked('cluster.faults.heal', { fault: call.fault, targets: call.targets });
     case 'faults':
       return invoked('cluster.faults.run', call.plan);
     case 'apply': {

@@ -1,9 +1,11 @@
 /**
  * The main class of the playground, a web page with a simulated cluster. It runs in a Web Worker, advances simulated
  * time in step with the real clock, executes the page's commands, and sends the page the new state. A "link" is a
- * shared URL with a recorded run, which is replayed at full speed.
+ * shared URL with a recorded run, which is replayed at full speed. So is the run of a reloaded page.
  */
+
 import type { Cluster } from '../../../cluster/cluster.ts';
+import { parseManifest } from '../../../cluster/options/manifest.ts';
 import type { ClusterOptions } from '../../../cluster/options/options.ts';
 import { raftMessageOf } from '../../../lab/engine/core/flood.ts';
 import type { SentMessage } from '../../../runtime/host/inspector.ts';
@@ -30,6 +32,15 @@ export interface PlaygroundPorts {
   readonly onFailure: (error: unknown) => void;
 }
 
+/** The moment up to which a run is repeated at full speed. */
+interface ReplayEnd {
+  readonly atMs: number;
+  /** The trace hash that a link has for this moment. */
+  readonly hash?: string;
+  /** True if time goes on passing from there. */
+  readonly isPlaying?: boolean;
+}
+
 /** The real time between two updates of the page. */
 const frameMs = 100;
 /** Every so many frames, tables and the other slow views are read, too. */
@@ -38,7 +49,7 @@ const slowFrames = 5;
 const sliceMs = 100;
 /** After the computer has stalled, the simulation makes up for at most this much real time. */
 const owedMsMax = 1_000;
-/** How long a step waits for a message. */
+/** How long a step waits for a message, and how long paused time advances for a manifest. */
 const stepLimitMs = 60_000;
 
 export class Playground implements PlaygroundControls {
@@ -49,7 +60,7 @@ export class Playground implements PlaygroundControls {
   readonly #watches: Watches;
   #run: Pick<Run, 'setup' | 'guide'>;
   /** The end of the run in the link that is being replayed. It is cleared when it is reached, or when the user acts. */
-  #end: Run['end'];
+  #end: ReplayEnd | undefined;
   #guide: GuideView | null = null;
   #matchesLink: boolean | null = null;
   #stepped: readonly SentMessage[] = [];
@@ -67,7 +78,7 @@ export class Playground implements PlaygroundControls {
   /** Resolves when the cluster is ready, and its time has begun to pass. Rejects with ClusterOptionsError. */
   static async open(run: Run, ports: PlaygroundPorts): Promise<Playground> {
     const playground = new Playground(await ports.start(optionsOf(run.setup)), run, ports);
-    const isNew = run.actions.length === 0 && run.end === undefined;
+    const isNew = run.actions.length === 0 && playground.#end === undefined;
     const opening = isNew && run.guide ? scenarios[run.guide.scenario].opening : [];
     for (const call of opening) await playground.#session.perform(call);
     playground.play(true);
@@ -78,7 +89,9 @@ export class Playground implements PlaygroundControls {
     this.#cluster = cluster;
     this.#ports = ports;
     this.#run = { setup: run.setup, ...(run.guide && { guide: run.guide }) };
-    this.#end = run.end;
+    const { end, position } = run;
+    this.#end = position === undefined ? end : { ...(end?.atMs === position.atMs && end), ...position };
+    this.#speed = position?.speed ?? 1;
     this.#session = new Session(cluster, run.actions);
     this.#views = new SimulationViews(cluster);
     this.#watches = new Watches(this.#views);
@@ -108,8 +121,24 @@ export class Playground implements PlaygroundControls {
     });
   }
 
-  call(call: Call, done: (problem: string | null) => void): void {
-    this.#enqueue(() => this.#perform(() => call, done));
+  apply(manifest: string, done: (problem: string | null) => void): void {
+    this.#enqueue(async () => {
+      let applied = (): readonly string[] => [];
+      let isOpen = true;
+      const callToMake = (): Call => {
+        // A syntax error is reported without an action, so it leaves the run as it is.
+        applied = this.#views.followApplied(parseManifest(manifest));
+        return { type: 'apply', manifest };
+      };
+      await this.#perform(callToMake, (problem) => {
+        isOpen = false;
+        const names = problem === null ? [] : applied();
+        done(names.length === 0 ? problem : `Only a part was applied: ${names.join(', ')}. The error: ${problem}`);
+      });
+      const untilMs = this.#cluster.nowMs() + stepLimitMs;
+      const isDue = (): boolean => isOpen && !this.#isPlaying && this.#cluster.nowMs() < untilMs;
+      while (isDue()) await this.#session.advanceTo(this.#cluster.nowMs() + 1);
+    });
   }
 
   send(command: DashboardCommand, done: (problem: string | null) => void): void {
@@ -156,6 +185,8 @@ export class Playground implements PlaygroundControls {
   }
 
   async #perform(callToMake: () => Call, done: (problem: string | null) => void = () => {}): Promise<void> {
+    // The user could not know which state the action would hit, and it would replace all later actions.
+    if (this.#end !== undefined && this.#isPlaying) return done('The run is still being repeated, so nothing was done');
     const leavesLink = this.#session.hasPlannedActions;
     try {
       await this.#session.perform(callToMake(), done);
@@ -223,8 +254,10 @@ export class Playground implements PlaygroundControls {
   async #publish(views: 'all' | 'moving'): Promise<void> {
     const hasEnded = (this.#replayedMs() ?? 1) <= 0;
     if (hasEnded) {
-      this.#matchesLink = this.#hash() === this.#end?.hash;
-      this.#isPlaying = false;
+      const { hash, isPlaying } = this.#end ?? {};
+      this.#matchesLink = hash === undefined ? null : this.#hash() === hash;
+      this.#isPlaying &&= isPlaying === true;
+      this.#isPausedByUser ||= isPlaying === false && hash === undefined;
       this.#end = undefined;
     }
     const { raft, ...facts } = await this.#views.observe(this.#session.performed);

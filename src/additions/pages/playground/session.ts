@@ -6,12 +6,14 @@
  * advanced here. That holds because calls are made at whole milliseconds, which a sleep reaches without a rounding
  * error, and never at the time of another event, whose order would depend on when the sleep began.
  */
+
 import { must } from '../../../base/assert.ts';
 import type { LockHandle } from '../../../cluster/api/coordination.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import type { SimulatedFabric } from '../../../cluster/fabric/simulated-fabric.ts';
 import { ClusterOptionsError } from '../../../cluster/options/options.ts';
 import type { SentMessage } from '../../../runtime/host/inspector.ts';
+import { problemOfFaults, problemOfHealing } from '../dashboard/core/fault-views.ts';
 import { withoutCommands } from './core/advice.ts';
 import {
   type Action,
@@ -180,7 +182,9 @@ export class Session {
         await cluster[call.type]();
         break;
       case 'faults':
-        return (await cluster.faults.run(call.plan)).faults[0]?.prevented ?? null;
+        return problemOfFaults((await cluster.faults.run(call.plan)).faults);
+      case 'healFault':
+        return problemOfHealing(await cluster.faults.heal({ fault: call.fault, targets: call.targets }));
       case 'apply':
         await (call.master === undefined ? cluster : cluster.apiOf(call.master)).apply(call.manifest, applyOptions);
         break;

@@ -2,16 +2,19 @@
  * Builds the views of the dashboard for the simulated cluster of the playground. They are read without sending a
  * message to an actor, so they do not change the deterministic run.
  */
+
 import { must } from '../../../base/assert.ts';
 import { rolloutsIn } from '../../../cluster/api/rollouts.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { describeKinds } from '../../../cluster/faults/core/entered-fault.ts';
 import { eventFeed } from '../../../cluster/reports/event-feed.ts';
 import type { CacheEntry } from '../../../control-plane/apiserver/objects/cache/cache-entry.ts';
+import type { AnyObject } from '../../../kubernetes/api/object-meta.ts';
 import { RunRecorder } from '../../../lab/recorder/run-recorder.ts';
 import type { SentMessage } from '../../../runtime/host/inspector.ts';
 import { actorsView } from '../dashboard/core/actors-view.ts';
 import { Board, type ObjectEvent } from '../dashboard/core/board.ts';
+import { faultViews } from '../dashboard/core/fault-views.ts';
 import { ratePairsMax, recordingKeptMs } from '../dashboard/core/limits.ts';
 import type { BoardView, MessageRate } from '../dashboard/core/messages.ts';
 import { MessageRates } from '../dashboard/core/rates.ts';
@@ -72,6 +75,8 @@ export class SimulationViews {
         return this.#ratesView();
       case 'faultKinds':
         return describeKinds();
+      case 'faults':
+        return faultViews(this.#cluster.faults.lasting(), this.#cluster.nowMs());
       case 'actors':
         return actorsView(await this.#cluster.actors(), query.find);
       case 'kinds':
@@ -84,6 +89,16 @@ export class SimulationViews {
       case 'log':
         return { containers: [], container: '', text: 'Pods in the playground run no programs, so they have no log.' };
     }
+  }
+
+  /** Returns a function that names those of the objects that a manifest has created or changed since this call. */
+  followApplied(objects: readonly AnyObject[]): () => readonly string[] {
+    const before = objects.map((object) => this.#objects.appliedVersionOf(object));
+    const hasChanged = (object: AnyObject, index: number): boolean => {
+      const version = this.#objects.appliedVersionOf(object);
+      return Boolean(version) && before[index] !== null && version !== before[index];
+    };
+    return () => objects.filter(hasChanged).map(({ kind, metadata }) => `${kind} ${metadata.name}`);
   }
 
   messages(stepped: readonly SentMessage[]): MessagesView {

@@ -13,7 +13,7 @@ interface Watch {
 }
 
 /** These views change all the time, so they are read for each frame. The others are read less often. */
-const moving: ReadonlySet<Query['type']> = new Set(['board', 'timeline', 'recording']);
+const moving: ReadonlySet<Query['type']> = new Set(['board', 'timeline', 'recording', 'faults']);
 
 export class Watches {
   readonly #views: SimulationViews;

@@ -8,6 +8,7 @@ import { faultKinds } from './kinds.ts';
 import { parseFaultPlan } from './parse-plan.ts';
 import type { FaultPlan } from './plan.ts';
 import { FaultPlanError, shown } from './plan-error.ts';
+import { readTarget } from './targets.ts';
 
 export interface EnteredFault {
   readonly kind: string;
@@ -40,9 +41,23 @@ export function planOfEnteredFault({ kind, target, fields }: EnteredFault): Faul
     if (name === undefined) throw new FaultPlanError('steps[0]', 'fields such as for=3s', shown(field));
     return [name, valueOf(value ?? '')];
   });
-  const plan = { steps: [Object.fromEntries([[kind, valueOf(target)], ...others])] };
+  const plan = {
+    steps: [Object.fromEntries([[kind, kind === 'partition' ? groupsOf(target) : valueOf(target)], ...others])],
+  };
   parseFaultPlan(plan);
   return plan;
+}
+
+/**
+ * Reads the groups of a partition as a plan has them (`[a, [b, c]]`), as the command `partition` takes them (`a b,c`),
+ * or as reports print them (`a | b, c`).
+ */
+function groupsOf(text: string): unknown {
+  const value = valueOf(text);
+  if (Array.isArray(value)) return value;
+  const groups = text.trim().split(text.includes('|') ? /\s*\|\s*/ : /(?<![,\s])\s+(?![,\s])/);
+  // The selector in a target can have commas of its own.
+  return groups.length < 2 ? text : groups.map((group) => (readTarget(group) ? group : group.split(/\s*,\s*/)));
 }
 
 function valueOf(text: string): unknown {

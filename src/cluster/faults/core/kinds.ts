@@ -360,5 +360,8 @@ export const faultKinds: Readonly<Record<FaultName, FaultKind>> = {
 
 export const faultNames = Object.keys(faultKinds) as FaultName[];
 
+/** The faults of links, which `cluster.heal` ends. */
+export const networkFaults: readonly FaultName[] = ['isolate', 'partition', 'delay', 'drop', 'duplicate', 'reorder'];
+
 /** The faults that an operator causes on purpose, and that a service can survive without a failed request. */
 export const maintenanceFaults: readonly FaultName[] = ['rollout', 'drain'];

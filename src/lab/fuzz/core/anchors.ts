@@ -30,6 +30,8 @@ const hitsMax = 50;
 
 export class HitLog {
   readonly hits: FaultHit[] = [];
+  /** When the first fault began, on the clock of the cluster, which traces show. */
+  firstFaultMs: number | undefined;
   readonly #counts = new Map<string, number>();
   readonly #last = new Map<string, Anchor>();
   #lastWrite: Anchor | undefined;
@@ -51,6 +53,7 @@ export class HitLog {
   faultBegan(fault: string, [target = '']: readonly string[], message: number, nowMs: number): void {
     const request = this.#last.get(target) ?? this.#last.get(`actor ${target}`) ?? this.#lastWrite;
     if (this.#beganMs === null || this.hits.length >= hitsMax) return;
+    this.firstFaultMs ??= nowMs;
     this.hits.push({ fault, atMs: nowMs - this.#beganMs, message, request });
   }
 }

@@ -157,13 +157,13 @@ const requestColumns: readonly Column[] = [
     ],
   },
   {
-    name: 'cut the power of the receiver',
+    name: 'kill the receiver and its node',
     at: ['socket'],
     fits: hasNodes,
     actions: (context) => cutPower(context, handledMs(context)),
   },
   {
-    name: 'hold, and cut the power',
+    name: 'hold, and kill the node',
     at: ['file'],
     fits: hasNodes,
     pattern: 'scattered',
@@ -225,7 +225,7 @@ const memberColumns: readonly Column[] = [
     ],
   },
   {
-    name: 'cut the power',
+    name: 'kill the node',
     at: ['node', 'start'],
     outlasts: 'all timeouts',
     evicts: true,

@@ -3,7 +3,7 @@
 import type { FaultPlan } from '../../../cluster/faults/core/plan.ts';
 import { replayAdvice } from '../../engine/core/failure.ts';
 import type { Layers } from '../../engine/core/trial.ts';
-import { countText, profileNote } from '../../reports/core/format.ts';
+import { countText, profileNote, secondsText } from '../../reports/core/format.ts';
 import { outcomeOf } from '../../reports/core/outcome.ts';
 import type { TextReport } from '../../reports/core/report.ts';
 import { excerptOf, type SourceLine } from '../../stress/core/source-line.ts';
@@ -104,6 +104,8 @@ export interface Found extends Omit<FuzzFailure, 'text'> {
   readonly layers?: Layers;
   /** The number of runs after which shrinking was given up. */
   readonly stoppedAfter?: number | undefined;
+  /** When the first fault began, in the time of the trace. */
+  readonly firstFaultMs?: number | undefined;
 }
 
 /** Describes a failure that has just been found. */
@@ -198,7 +200,7 @@ export function layersNote(layers: Layers = 'all'): readonly string[] {
   return [`For speed, this run had ${had}, since the test needs only the store (see the option wholeCluster).`];
 }
 
-function failureOf({ layers: _, stoppedAfter: __, ...found }: Found, text: string): FuzzFailure {
+function failureOf({ layers: _, stoppedAfter: __, firstFaultMs: ___, ...found }: Found, text: string): FuzzFailure {
   return { ...found, text };
 }
 
@@ -209,8 +211,16 @@ function violationText(found: Found): string {
     stoppedAfter === undefined || placed === null
       ? []
       : [`Shrinking stopped after ${countText(stoppedAfter, 'run')}, so a smaller plan may fail too.`];
-  const cause = wrong === undefined ? [...planLines(placed), ...stopped].join('\n') : '';
+  const cause = wrong === undefined ? [...planLines(placed), ...stopped, ...clockNote(found)].join('\n') : '';
   return [...errorLines(error), ...excerptOf(source), foundText('VIOLATED', found, cause)].join('\n');
+}
+
+/** Relates the times of a plan to those of the trace below it, which count from the start of the cluster. */
+function clockNote({ placed, story, firstFaultMs }: Found): readonly string[] {
+  const hasTimes = placed?.steps.some(({ when, message }) => (when ?? message) === undefined);
+  if (!hasTimes || story.length === 0 || firstFaultMs === undefined) return [];
+  const first = secondsText(firstFaultMs, 4);
+  return [`The plan's times count from the end of the setup. In the trace, its first fault is at ${first}.`];
 }
 
 /** The diff of an assertion can be longer than the rest of the report. */

@@ -49,3 +49,11 @@ test.each([
   const { step, next, isWaiting } = guideView(scenarios[name], from - 1, { ...healthy, ...facts });
   expect(`${step} ${next?.label ?? (isWaiting ? 'waits' : 'ends')}`).toBe(expected);
 });
+
+test('a step that has reached its state names the action for which it still waits', () => {
+  const performed = [{ action: { type: 'addMaster' }, end: null }];
+  const textOf = (facts: object) =>
+    guideView(scenarios.failover, 1, { ...healthy, ...out('cut off', 0), performed, ...facts }).text;
+  expect(textOf({})).toMatch(/^Waiting for a new leader/);
+  expect(textOf(replaced)).toBe('Waiting for an action to end: add a master …');
+});

@@ -1,7 +1,9 @@
 /** Follows each guide to its end, and checks that what it says has happened. */
+
 import { expect, onTestFinished, test } from 'vitest';
 import { type Run, runOfScenario } from '../../../../src/additions/pages/playground/core/address.ts';
 import type { PlaygroundState } from '../../../../src/additions/pages/playground/core/remote.ts';
+import { defaultSetup } from '../../../../src/additions/pages/playground/core/setup.ts';
 import { Playground } from '../../../../src/additions/pages/playground/playground.ts';
 import { Cluster } from '../../../../src/index.ts';
 import { realTime } from '../../../../src/waiting/deadline.ts';
@@ -63,8 +65,28 @@ test('an action during the replay of a link ends its guide', async () => {
   });
   const { address } = await new Promise((resolve) => playground.share(resolve));
   expect(address).toMatch(/^seed=1&atMs=\d+&hash=\w+$/);
-  const call = (made) => new Promise((resolve) => playground.call(made, resolve));
+  const call = (made) => new Promise((resolve) => playground.send(made, resolve));
   expect(await call({ type: 'pause', member: 'program', forMs: 3_600_000 })).toBe(null);
   expect(await call({ type: 'heal' })).toContain('the program is paused');
   expect(states.at(-1).run).toEqual({ setup: run.setup, actions: [expect.objectContaining({ type: 'pause' })] });
+});
+
+test('a run returns to its position, and refuses actions on the way there', async () => {
+  const actions = [{ atMs: 20_000, type: 'kill', member: 'master-1' }];
+  const position = { atMs: 30_000.25, speed: 10, isPlaying: false };
+  const states: PlaygroundState[] = [];
+  const playground = await Playground.open(
+    { setup: { ...defaultSetup, nodes: 0 }, actions, position },
+    {
+      start,
+      clock: realTime,
+      onState: (state) => states.push(state),
+      onFailure: (error) => expect.fail(String(error)),
+    },
+  );
+  const problem = await new Promise((resolve) => playground.send({ type: 'kill', member: 'master-0' }, resolve));
+  expect(problem).toContain('nothing was done');
+  await expect.poll(() => states.at(-1).replaysUntilMs, { timeout: 120_000 }).toBe(null);
+  expect(states.at(-1)).toMatchObject({ nowMs: 30_000.25, speed: 10, isPlaying: false, matchesLink: null });
+  expect(states.at(-1).performed.map(({ action }) => action)).toEqual(actions);
 });

@@ -14,7 +14,7 @@ import { runExported } from './run-exported.ts';
 
 const web = { resource: 'deployments.v1.apps', namespace: 'default', name: 'web' };
 const queries: Query[] = [
-  ...(['board', 'timeline', 'recording', 'rates', 'kinds'] as const).map((type) => ({ type })),
+  ...(['board', 'timeline', 'recording', 'rates', 'faults', 'kinds'] as const).map((type) => ({ type })),
   { type: 'actors', find: '' },
   { type: 'table', resource: 'pods.v1.', namespace: '', node: 'node-0' },
   { type: 'yaml', ...web },
@@ -37,6 +37,7 @@ function drawCall(random: Random, cluster: Cluster): Call {
     { type: 'partition', groups: [[master]] },
     { type: pick(['heal', 'heal', 'addMaster'] as const) },
     { type: 'removeMaster', member: master },
+    { type: 'healFault', fault: pick(['kill', 'isolate', 'pause'] as const), targets: [master] },
     { type: 'pause', member: pick(['program', 'cluster', master]), forMs: 700 },
     {
       type: 'faults',

@@ -180,6 +180,7 @@ export const rows: Readonly<Record<string, Row>> = {
       aborted: 'resolves',
     },
   ),
+  'FaultPlans.heal': anyTime(({ cluster }) => cluster.faults.heal(), { inTurn: true }),
   'FaultPlans.ended': row(resolves(), resolves(), resolves(600_000))(({ cluster }) => cluster.faults.ended(), alone),
 
   'Cluster.spawn': local(({ cluster, module }) => cluster.spawn('other', module), { inTurn: true }),

@@ -4,7 +4,7 @@
  */
 import './run-player.css';
 import type { VNode } from 'preact';
-import { useEffect, useMemo, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { drawLanes } from '../../../../lab/reports/core/picture/lanes.ts';
 import { drawMoment } from '../../../../lab/reports/core/picture/moment.ts';
 import { pictureSvg } from '../../../../lab/reports/core/picture/picture.ts';
@@ -50,9 +50,14 @@ function Controls({ recording, atMs, onMove, canPlay = true }: RunPlayerProps): 
   const { fromMs = 0, lastedMs } = recording;
   const [speed, setSpeed] = useState(0.1);
   const [isPlaying, setPlaying] = useState(false);
-  useEffect(() => {
+  const isAtEnd = atMs >= lastedMs;
+  // The page can also move to the end by itself.
+  useLayoutEffect(() => {
+    if (isAtEnd) setPlaying(false);
+  }, [isAtEnd]);
+  useLayoutEffect(() => {
     if (!isPlaying) return undefined;
-    let shownMs = atMs >= lastedMs ? fromMs : atMs;
+    let shownMs = isAtEnd ? fromMs : atMs;
     let lastMs = performance.now();
     let frame = requestAnimationFrame(function advance(nowMs) {
       shownMs = Math.min(lastedMs, shownMs + Math.max(0, nowMs - lastMs) * speed);

@@ -48,6 +48,7 @@ export function Dashboard(props: DashboardProps): VNode {
     };
     return { source, act, say, open };
   }, [source]);
+  useEffect(ignoreSecondClicks, []);
   const heading = title ?? `threemaster ${board?.cluster.name ?? ''}`.trim();
   useEffect(() => {
     if (board !== null && title === undefined)
@@ -90,6 +91,20 @@ export function Dashboard(props: DashboardProps): VNode {
       )}
     </ControlsContext.Provider>
   );
+}
+
+/**
+ * Makes a double click on a button of the dashboard count once, so that it does not add two masters, or pause a member
+ * and resume it. Returns a function that ends this.
+ */
+function ignoreSecondClicks(): () => void {
+  const ignore = (event: MouseEvent): void => {
+    if (event.detail < 2 || (event.target as Element).closest(':is(.dashboard, .viewer) button') === null) return;
+    event.preventDefault();
+    event.stopPropagation();
+  };
+  addEventListener('click', ignore, true);
+  return () => removeEventListener('click', ignore, true);
 }
 
 function sectionsOf(board: BoardView, canPlay: boolean, timeText: (wallMs: number) => string): VNode {

@@ -13,6 +13,7 @@ type Listener = (update: Update<unknown>) => void;
 /** The path of each view that is polled, and the pause between two requests. */
 const polled = {
   recording: { path: '/recording', pauseMs: 500 },
+  faults: { path: '/faults', pauseMs: 500 },
   table: { path: '/table', pauseMs: 1_000 },
   yaml: { path: '/yaml', pauseMs: 2_000 },
   why: { path: '/why', pauseMs: 2_000 },

@@ -34,7 +34,7 @@ export function Masters({ board: { cluster, masters, nowMs } }: { readonly board
         >
           Kill the leader
         </button>
-        <button type="button" onClick={() => act({ type: 'heal' }, 'Healing', 'All partitions have ended')}>
+        <button type="button" onClick={() => act({ type: 'heal' }, 'Healing', 'No network fault is in effect now')}>
           Heal partitions
         </button>
         <button type="button" onClick={() => act({ type: 'addMaster' }, 'Adding a master', 'The new master is ready')}>

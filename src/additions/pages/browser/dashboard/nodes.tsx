@@ -1,8 +1,10 @@
 /** The dashboard's section about the nodes. Each has a card with a small button for each of its first pods. */
+
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { nodesShownMax } from '../../dashboard/core/limits.ts';
 import type { BoardView, NodeView, PodMark, PodsView, Tally } from '../../dashboard/core/messages.ts';
+import { isFound, shortPodName } from '../../dashboard/core/search.ts';
 import { Section } from '../components/layout.tsx';
 import { podResource, useControls } from './context.ts';
 import { FaultButtons } from './fault-buttons.tsx';
@@ -11,12 +13,10 @@ import { aged, Stale, Troubles } from './stale.tsx';
 const podLooks = { ready: 'good', pending: 'poor', 'not ready': 'bad', terminating: 'ending' } as const;
 /** The end of a name, which tells the pods of one workload apart, is never cut off. */
 const tailLength = 5;
-/** The hash of the template in the name of a pod of a Deployment. */
-const templateHash = /-[b-df-hj-np-tv-xz24-9]{6,10}(?=-\w{5}$)/;
 
 export function Nodes({ board: { cluster, nodes, nowMs } }: { readonly board: BoardView }): VNode {
   const [wanted, want] = useState('');
-  const found = nodes.filter(({ name }) => name.includes(wanted.trim()));
+  const found = nodes.filter(({ name }) => isFound(name, wanted));
   const { unscheduled, stale, rollouts } = cluster;
   const beside = (
     <>
@@ -107,7 +107,7 @@ function Pods({ pods: { count, ready, marks } }: { readonly pods: PodsView }): V
  */
 function Pod({ mark: { namespace, name, state } }: { readonly mark: PodMark }): VNode {
   const { open } = useControls();
-  const short = name.replace(templateHash, '');
+  const short = shortPodName(name);
   const label = `${namespace}/${name}: ${state}`;
   return (
     <button

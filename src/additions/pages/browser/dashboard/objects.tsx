@@ -15,7 +15,7 @@ export function Objects({ stale }: { readonly stale: Failure | null }): VNode {
   const { view: kinds } = useView(useControls().source, { type: 'kinds' });
   const [resource, setResource] = useState(podResource);
   const [namespace, setNamespace] = useState('');
-  const [wanted, want] = useState('');
+  const [find, want] = useState('');
   const sorted = useMemo(() => (kinds ?? [pods]).toSorted((one, other) => one.kind.localeCompare(other.kind)), [kinds]);
   const chosen = sorted.find((each) => each.resource === resource) ?? pods;
   const beside = (
@@ -44,14 +44,14 @@ export function Objects({ stale }: { readonly stale: Failure | null }): VNode {
         class="end"
         aria-label="Find an object"
         placeholder="Find an object"
-        onInput={({ currentTarget }) => want(currentTarget.value.trim().toLowerCase())}
+        onInput={({ currentTarget }) => want(currentTarget.value.trim())}
       />
     </>
   );
-  const selection = { resource: chosen.resource, namespace: chosen.isNamespaced ? namespace : '' };
+  const selection = { resource: chosen.resource, namespace: chosen.isNamespaced ? namespace : '', find };
   return (
     <Section title="Objects" beside={beside}>
-      <ObjectTable kind={chosen.kind} selection={selection} wanted={wanted} stale={stale} />
+      <ObjectTable kind={chosen.kind} selection={selection} stale={stale} />
     </Section>
   );
 }
@@ -59,27 +59,21 @@ export function Objects({ stale }: { readonly stale: Failure | null }): VNode {
 interface ObjectTableProps {
   readonly kind: string;
   readonly selection: TableSelection;
-  /** Only rows that contain this lower-case text are shown. */
-  readonly wanted?: string;
   readonly stale: Failure | null;
 }
 
-export function ObjectTable({ kind, selection, wanted = '', stale }: ObjectTableProps): VNode {
+export function ObjectTable({ kind, selection, stale }: ObjectTableProps): VNode {
   const { source, open } = useControls();
   const watched = useView(source, { type: 'table', ...selection });
   const { view, failure } = watched;
-  const table = useMemo(() => {
-    if (view === null) return null;
-    const rows = view.rows.filter(({ namespace, cells }) =>
-      [namespace, ...cells].join(' ').toLowerCase().includes(wanted),
-    );
-    return tableOf({ ...view, rows }, kind, selection.resource, open);
-  }, [view, wanted]);
+  const table = useMemo(() => view && tableOf(view, kind, selection.resource, open), [view]);
   return (
     <div class="objects">
       {stale === null ? <Absence of={watched} /> : <Stale because={stale} />}
       <div class={(stale ?? failure) === null ? undefined : 'stale'}>{table}</div>
-      {view?.isCut === true && <p class="soft">There are more objects. Enter a namespace to see them.</p>}
+      {view?.isCut === true && (
+        <p class="soft">These are the first {view.rows.length} objects. Use “Find an object” to see others.</p>
+      )}
     </div>
   );
 }

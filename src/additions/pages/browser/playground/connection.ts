@@ -2,10 +2,12 @@
  * Runs in the page of the playground. It starts the simulated cluster in a Web Worker, and gives the page the means to
  * control and to watch it.
  */
+
 import { proxy, type Remote, wrap } from 'comlink';
 import type { DashboardSource, Update } from '../../dashboard/core/source.ts';
 import type { Run } from '../../playground/core/address.ts';
 import type { PlaygroundControls, PlaygroundState, PlaygroundWorker } from '../../playground/core/remote.ts';
+import type { Setup } from '../../playground/core/setup.ts';
 
 export interface Connection {
   /** Calls that are made during the start wait for its end. Callbacks must be wrapped by `proxy`. */
@@ -61,4 +63,23 @@ function frameBatcher(): <Value>(listener: (value: Value) => void) => (value: Va
     if (pending.size === 0) requestAnimationFrame(flush);
     pending.set(listener, () => listener(value));
   };
+}
+
+/**
+ * Starts a cluster only to see whether it can run. Calls `done` with the reason why it cannot, or with null. The
+ * returned function cancels this.
+ */
+export function tryStart(script: string, setup: Setup, done: (problem: string | null) => void): () => void {
+  let isOpen = true;
+  const cancel = (): void => {
+    isOpen = false;
+    close();
+  };
+  const end = (problem: string | null): void => {
+    if (!isOpen) return;
+    cancel();
+    done(problem);
+  };
+  const { close } = connect(script, { setup, actions: [] }, () => end(null), end);
+  return cancel;
 }

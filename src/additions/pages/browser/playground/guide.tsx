@@ -70,9 +70,10 @@ export function Guide({ state, scenario, open, onNext }: GuideProps): VNode {
 function progressOf(state: PlaygroundState | null): string {
   if (state === null) return 'Starting the cluster …';
   if (state.replaysUntilMs !== null)
-    return `Repeating the run of the link up to ${secondsText(state.replaysUntilMs, 3)} …`;
+    return `Repeating the run up to ${secondsText(state.replaysUntilMs, 3)} …${state.isPlaying ? '' : ' An action of your own replaces the rest of it.'}`;
   const planned = state.run.actions[state.performed.length];
-  if (planned !== undefined) return `Next, at ${secondsText(planned.atMs, 3)}: ${describeCall(planned)}.`;
+  if (planned !== undefined)
+    return `Next, at ${secondsText(planned.atMs, 3)}: ${describeCall(planned)}. An action of your own replaces this and all later ones.`;
   return 'Apply a manifest, then kill, pause or cut off masters and nodes. The address of this page repeats what you do.';
 }
 

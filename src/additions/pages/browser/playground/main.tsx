@@ -4,18 +4,29 @@
  */
 import type { VNode } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useState } from 'preact/hooks';
-import { addressOf, parseAddress, type Run, runOfScenario } from '../../playground/core/address.ts';
+import {
+  addressOf,
+  type ParsedAddress,
+  parseAddress,
+  type Run,
+  runOfScenario,
+  withPosition,
+} from '../../playground/core/address.ts';
 import { Page } from '../components/layout.tsx';
 import { mount } from '../components/mount.tsx';
 import { RunView } from './run-view.tsx';
 // These CSS rules are imported last, because they override the shared styles.
 import './playground.css';
 
+function readLocation(): ParsedAddress {
+  const parsed = parseAddress(location.hash.slice(1));
+  return parsed.type === 'run' ? { type: 'run', run: withPosition(parsed.run, history.state) } : parsed;
+}
+
 function Playground({ worker }: { readonly worker: string }): VNode {
   const script = useMemo(() => URL.createObjectURL(new Blob([worker], { type: 'text/javascript' })), []);
-  const [opened, setOpened] = useState(() => ({ count: 0, parsed: parseAddress(location.hash.slice(1)) }));
-  const openAddress = (): void =>
-    setOpened(({ count }) => ({ count: count + 1, parsed: parseAddress(location.hash.slice(1)) }));
+  const [opened, setOpened] = useState(() => ({ count: 0, parsed: readLocation() }));
+  const openAddress = (): void => setOpened(({ count }) => ({ count: count + 1, parsed: readLocation() }));
   const open = (run: Run): void => {
     history.pushState(null, '', `#${addressOf(run)}`);
     openAddress();

@@ -7,12 +7,14 @@ import type { Connection } from './connection.ts';
 
 interface ManifestDialogProps {
   readonly manifest: string;
+  /** Keeps the changed text of each manifest while the dialog is closed. */
+  readonly drafts: Map<string, string>;
   readonly use: Connection['use'];
   readonly onClose: () => void;
 }
 
-export function ManifestDialog({ manifest, use, onClose }: ManifestDialogProps): VNode {
-  const [text, setText] = useState(manifest);
+export function ManifestDialog({ manifest, drafts, use, onClose }: ManifestDialogProps): VNode {
+  const [text, setText] = useState(drafts.get(manifest) ?? manifest);
   const [problem, setProblem] = useState<string | null>(null);
   const [isApplying, setApplying] = useState(false);
   const done = (failure: string | null): void => {
@@ -25,9 +27,11 @@ export function ManifestDialog({ manifest, use, onClose }: ManifestDialogProps):
     if (isApplying) return;
     setApplying(true);
     setProblem(null);
-    use((controls) => controls.call({ type: 'apply', manifest: text.replace(/\n?$/, '\n') }, proxy(done)));
-    // The request takes simulated time.
-    use((controls) => controls.play(true));
+    use((controls) => controls.apply(text.replace(/\n?$/, '\n'), proxy(done)));
+  };
+  const type = (typed: string): void => {
+    drafts.set(manifest, typed);
+    setText(typed);
   };
   return (
     <Dialog title="Apply a manifest" onClose={onClose}>
@@ -38,7 +42,7 @@ export function ManifestDialog({ manifest, use, onClose }: ManifestDialogProps):
           spellcheck={false}
           autofocus
           value={text}
-          onInput={({ currentTarget }) => setText(currentTarget.value)}
+          onInput={({ currentTarget }) => type(currentTarget.value)}
         />
         <div class="row">
           <button type="submit" class="primary" aria-disabled={isApplying}>

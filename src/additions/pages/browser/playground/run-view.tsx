@@ -2,11 +2,12 @@
  * The playground's page for one run of a simulated cluster: the dashboard, and above it the choice of scenarios, the
  * controls of time, the guide and the Raft panel.
  */
+
 import { proxy } from 'comlink';
 import type { ComponentChildren, VNode } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { secondsText } from '../../../../lab/reports/core/format.ts';
-import { addressOf, type Run, runOfScenario } from '../../playground/core/address.ts';
+import { type Run, runOfScenario } from '../../playground/core/address.ts';
 import type { PlaygroundState } from '../../playground/core/remote.ts';
 import { type ScenarioName, scenarios, webDeployment } from '../../playground/core/scenarios.ts';
 import { Dashboard } from '../dashboard/dashboard.tsx';
@@ -17,6 +18,7 @@ import { RaftPanel } from './raft-panel.tsx';
 import { SetupDialog } from './setup-dialog.tsx';
 import { ShareDialog, type Shared } from './share-dialog.tsx';
 import { TimeBar } from './time-bar.tsx';
+import { useHistory } from './use-history.ts';
 
 interface RunViewProps {
   /** The URL of the script of the worker. */
@@ -37,13 +39,9 @@ export function RunView({ script, run, open }: RunViewProps): VNode {
   const [dialog, show] = useState<Opened | null>(null);
   const { use, source, close } = useMemo(() => connect(script, run, setState, setFailure), []);
   useEffect(() => close, []);
-  // A link stays in the address until its run has changed.
-  const address = useMemo(() => state && addressOf(state.run), [state?.performed.length, state?.run.guide?.step]);
-  useEffect(() => {
-    const { setup, actions, guide } = run;
-    if (address === null || address === addressOf({ setup, actions, ...(guide && { guide }) })) return;
-    history.replaceState(null, '', `#${address}`);
-  }, [address]);
+  useHistory(run, state);
+  // What the user has typed in the dialog, by the manifest with which it opened.
+  const drafts = useMemo(() => new Map<string, string>(), []);
   const edit = (manifest: string): void => show({ type: 'manifest', manifest });
   const share = (shared: Shared): void => show({ type: 'share', shared });
   const scenario = (state?.run ?? run).guide?.scenario;
@@ -65,7 +63,7 @@ export function RunView({ script, run, open }: RunViewProps): VNode {
         </button>
         <button
           type="button"
-          disabled={state?.isProgramPaused ?? true}
+          disabled={state === null || state.isProgramPaused || (state.isPlaying && state.replaysUntilMs !== null)}
           onClick={() => use((controls) => controls.share(proxy(share)))}
         >
           Share
@@ -80,8 +78,10 @@ export function RunView({ script, run, open }: RunViewProps): VNode {
       {failure === null && <Guide state={state} scenario={scenario} onNext={follow} open={open} />}
       {state !== null && <RaftPanel state={state} />}
       {state !== null && <Actions performed={state.performed} />}
-      {dialog?.type === 'setup' && <SetupDialog setup={run.setup} open={open} onClose={hide} />}
-      {dialog?.type === 'manifest' && <ManifestDialog manifest={dialog.manifest} use={use} onClose={hide} />}
+      {dialog?.type === 'setup' && <SetupDialog script={script} setup={run.setup} open={open} onClose={hide} />}
+      {dialog?.type === 'manifest' && (
+        <ManifestDialog manifest={dialog.manifest} drafts={drafts} use={use} onClose={hide} />
+      )}
       {dialog?.type === 'share' && <ShareDialog shared={dialog.shared} open={open} onClose={hide} />}
     </Dashboard>
   );

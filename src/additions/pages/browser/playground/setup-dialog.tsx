@@ -1,13 +1,19 @@
 /** The playground's dialog in which the user chooses the settings of a simulated cluster, and starts a new run. */
+
 import type { VNode } from 'preact';
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
+import { argumentProblem } from '../../../../base/argument-checks.ts';
 import { mastersMax } from '../../../../cluster/options/core/control-plane.ts';
 import type { Run } from '../../playground/core/address.ts';
+import { withoutCommands } from '../../playground/core/advice.ts';
 import { playgroundNodesMax } from '../../playground/core/limits.ts';
-import type { Setup } from '../../playground/core/setup.ts';
+import { type Setup, setupCheck } from '../../playground/core/setup.ts';
 import { Dialog } from '../components/layout.tsx';
+import { tryStart } from './connection.ts';
 
 interface SetupDialogProps {
+  /** The URL of the script of the worker. */
+  readonly script: string;
   readonly setup: Setup;
   readonly open: (run: Run) => void;
   readonly onClose: () => void;
@@ -44,7 +50,19 @@ const fields: readonly Field[] = [
   { name: 'checkQuorum', label: 'CheckQuorum', type: 'switch' },
 ];
 
-export function SetupDialog({ setup, open, onClose }: SetupDialogProps): VNode {
+export function SetupDialog({ script, setup, open, onClose }: SetupDialogProps): VNode {
+  const [tried, setTried] = useState<Setup | null>(null);
+  const [problem, setProblem] = useState<string | null>(null);
+  // The present run is replaced only by a cluster that starts.
+  useEffect(() => {
+    if (tried === null) return undefined;
+    return tryStart(script, tried, (failure) => {
+      const found = failure ?? argumentProblem('', setupCheck, tried);
+      if (found === null) return open({ setup: tried, actions: [] });
+      setProblem(inWordsOfForm(found));
+      setTried(null);
+    });
+  }, [tried]);
   const start = (event: SubmitEvent): void => {
     event.preventDefault();
     const form = new FormData(event.currentTarget as HTMLFormElement);
@@ -53,7 +71,8 @@ export function SetupDialog({ setup, open, onClose }: SetupDialogProps): VNode {
       if (type === 'switch') return [[name, text !== null]];
       return text === '' ? [] : [[name, type === 'number' ? Number(text) : text]];
     });
-    open({ setup: Object.fromEntries(values) as unknown as Setup, actions: [] });
+    setProblem(null);
+    setTried(Object.fromEntries(values) as unknown as Setup);
   };
   return (
     <Dialog title="Your own cluster" onClose={onClose}>
@@ -68,13 +87,24 @@ export function SetupDialog({ setup, open, onClose }: SetupDialogProps): VNode {
         </div>
         <div class="row">
           <button type="submit" class="primary">
-            Start
+            {tried === null ? 'Start' : 'Starting …'}
           </button>
           <span class="soft">This replaces the present run. The Back button returns to it.</span>
         </div>
+        <p role="alert" class={problem === null ? undefined : 'state bad'}>
+          {problem}
+        </p>
       </form>
     </Dialog>
   );
+}
+
+/** Replaces the name of an option at the start of a message by the label of its field. */
+function inWordsOfForm(problem: string): string {
+  const [option = '', name] = /^(?:\w+\.)?(\w+)/.exec(problem) ?? [];
+  const label = fields.find((field) => field.name === name)?.label.split(',')[0] ?? option;
+  const reason = name === 'electionTimeoutMs' ? ' It must last at least five heartbeats.' : '';
+  return `${label}${withoutCommands(problem.slice(option.length)).replace(/\.?$/, '.')}${reason}`;
 }
 
 function inputOf(field: Field, value: Setup[keyof Setup]): VNode {

@@ -15,6 +15,7 @@ export function FaultGrids({ grids }: { readonly grids: readonly FaultGrid[] }):
         <li class="mark tried">tried</li>
         <li class="mark untried">never tried</li>
         <li>Each mark is one duration. A fault without a mark does not apply to that place.</li>
+        <li>In a fault plan, “hold” is delay, “lose” is drop, and “cut off” is isolate, partition or drop.</li>
       </ul>
       {grids.map(gridView)}
     </>

@@ -3,6 +3,7 @@
  * playground sends to the page as JSON.
  */
 
+import type { InjectedFault } from '../../../../cluster/faults/core/report.ts';
 import type { ActorInfo } from '../../../../cluster/reports/core/actor-tree.ts';
 import type { LifeState, LogPositions } from '../../../../cluster/reports/core/cluster-status.ts';
 import type { ReplicaRole } from '../../../../lab/reports/core/picture/recording.ts';
@@ -134,6 +135,11 @@ export interface MessageRate {
   readonly to: string;
   readonly messagesPerSecond: number;
   readonly bytesPerSecond: number;
+}
+
+/** A fault of a plan that is in effect. */
+export interface FaultView extends Pick<InjectedFault, 'fault' | 'targets'> {
+  readonly leftSeconds: number;
 }
 
 /** A kind of objects, with its name for requests. */

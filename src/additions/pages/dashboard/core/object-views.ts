@@ -2,6 +2,7 @@
  * Converts API data into the views that the dashboard shows: the list of kinds, a table of objects, the YAML of an
  * object, and the explanation of why an object is in its state.
  */
+
 import { spentText } from '../../../../control-plane/why/spent-time.ts';
 import type { Why } from '../../../../control-plane/why/why.ts';
 import { textOfProgram } from '../../../../kubernetes/api/json/json-for-programs.ts';
@@ -12,6 +13,7 @@ import { writeYaml } from '../../../../kubernetes/api/yaml/write-yaml.ts';
 import type { KindRegistry } from '../../../../kubernetes/kinds/registry.ts';
 import { tableRowsMax } from './limits.ts';
 import type { KindView, TableView, WhyView } from './messages.ts';
+import { isRowFound } from './search.ts';
 
 /** Returns the kinds that can be listed, each in its preferred version. */
 export function kindViews(registry: KindRegistry): readonly KindView[] {
@@ -22,18 +24,25 @@ export function kindViews(registry: KindRegistry): readonly KindView[] {
     });
 }
 
-/** Returns the columns that `kubectl get` shows without `-o wide`. */
-export function tableView({ columnDefinitions, rows, metadata }: Table): TableView {
+/** Returns the first rows that match a search, in the columns that `kubectl get` shows without `-o wide`. */
+export function tableView({ columnDefinitions, rows }: Table, find: string): TableView {
   const shown = columnDefinitions.flatMap(({ priority }, index) => (priority === 0 ? [index] : []));
-  return {
-    columns: shown.map((index) => columnDefinitions[index]?.name ?? ''),
-    rows: rows.slice(0, tableRowsMax).map(({ cells, object }) => ({
+  const found = rows
+    .map(({ cells, object }) => ({
       name: object?.metadata.name ?? '',
       namespace: object?.metadata.namespace ?? '',
       cells: shown.map((index) => String(cells[index] ?? '')),
-    })),
-    isCut: rows.length > tableRowsMax || (metadata.continue ?? '') !== '',
-  };
+    }))
+    .filter((row) => isRowFound(row, find));
+  return firstRows(
+    shown.map((index) => columnDefinitions[index]?.name ?? ''),
+    found,
+  );
+}
+
+/** Returns a table with as many of the rows as a page shows. */
+export function firstRows(columns: TableView['columns'], rows: TableView['rows']): TableView {
+  return { columns, rows: rows.slice(0, tableRowsMax), isCut: rows.length > tableRowsMax };
 }
 
 /** Returns an object as YAML, without `managedFields`, and without the values of a Secret. */

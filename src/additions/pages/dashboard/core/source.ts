@@ -9,6 +9,7 @@ import type { Recording } from '../../../../lab/reports/core/picture/recording.t
 import type {
   ActorsView,
   BoardView,
+  FaultView,
   KindView,
   LogView,
   MessageRate,
@@ -35,6 +36,7 @@ export interface Views {
   readonly recording: Recording;
   readonly rates: readonly MessageRate[];
   readonly faultKinds: readonly KindDescription[];
+  readonly faults: readonly FaultView[];
   readonly kinds: readonly KindView[];
   readonly actors: ActorsView;
   readonly table: TableView;
@@ -44,8 +46,8 @@ export interface Views {
 }
 
 export type Query =
-  | { readonly type: 'board' | 'timeline' | 'recording' | 'rates' | 'faultKinds' | 'kinds' }
-  /** The actors whose path contains `find`. */
+  | { readonly type: 'board' | 'timeline' | 'recording' | 'rates' | 'faultKinds' | 'faults' | 'kinds' }
+  /** The actors whose path matches `find`. */
   | { readonly type: 'actors'; readonly find: string }
   | ({ readonly type: 'table' } & TableSelection)
   | ({ readonly type: 'yaml' | 'why' } & ObjectName)
@@ -62,6 +64,8 @@ export interface TableSelection {
   /** Selects the events about the object with this name and `kind`. */
   readonly about?: string;
   readonly kind?: string;
+  /** Selects the rows that match this search. */
+  readonly find?: string;
 }
 
 export interface ObjectName {
@@ -76,7 +80,11 @@ export type Update<View> =
   /** The dashboard keeps the last view and marks it as stale. `ageMs` is the time since that view was read. */
   | { readonly type: 'failed'; readonly message: string; readonly ageMs?: number };
 
+/** Ends a fault of a plan early. */
+export type HealFault = { readonly type: 'healFault' } & Pick<FaultView, 'fault' | 'targets'>;
+
 /** `member` can be a master, a node, or the path of an actor such as `master-0/store`. */
 export type DashboardCommand =
   | { readonly type: 'kill' | 'restart' | 'resume' | 'removeMaster'; readonly member: string }
+  | HealFault
   | Extract<ControlCommand, { readonly type: 'pause' | 'partition' | 'heal' | 'addMaster' | 'injectFault' }>;

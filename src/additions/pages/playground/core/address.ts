@@ -6,9 +6,11 @@ import {
   argumentProblem,
   exactFields,
   listBetween,
+  numberFrom,
   object,
   oneOf,
   text,
+  trueOrFalse,
   wholeNumber,
 } from '../../../../base/argument-checks.ts';
 import { type Action, callProblem } from './calls.ts';
@@ -25,6 +27,15 @@ export interface Run {
   readonly guide?: { readonly scenario: ScenarioName; readonly step: number };
   /** The moment at which a link was made, and the trace hash at that moment. */
   readonly end?: { readonly atMs: number; readonly hash: string };
+  /** Where the run goes on after it has been repeated. It is no part of the address. */
+  readonly position?: Position;
+}
+
+/** Where the user was in a run. The browser's history keeps this beside the address, so that a reload returns there. */
+export interface Position {
+  readonly atMs: number;
+  readonly speed: number;
+  readonly isPlaying: boolean;
 }
 
 export type ParsedAddress =
@@ -79,6 +90,12 @@ export function parseAddress(address: string): ParsedAddress {
     }
   }
   return runOf(Object.fromEntries(fields));
+}
+
+/** Adds the position that an entry of the browser's history has as its state, if it has one. */
+export function withPosition(run: Run, state: unknown): Run {
+  const check = exactFields({ atMs: numberFrom(0), speed: numberFrom(0), isPlaying: trueOrFalse });
+  return check(state) === null ? { ...run, position: state as Position } : run;
 }
 
 function runOf({ scenario, step, atMs, hash, actions = [], ...chosen }: Record<string, unknown>): ParsedAddress {

@@ -2,6 +2,7 @@
  * The actions that a user can perform on the simulated cluster of the playground. Each `Call` describes one call of the
  * library's `Cluster` API as plain data. So the playground, a shared link and an exported test all do exactly the same.
  */
+
 import {
   accepting,
   argumentProblem,
@@ -15,7 +16,8 @@ import {
 } from '../../../../base/argument-checks.ts';
 import { planOfEnteredFault } from '../../../../cluster/faults/core/entered-fault.ts';
 import type { FaultPlan } from '../../../../cluster/faults/core/plan.ts';
-import type { DashboardCommand } from '../../dashboard/core/source.ts';
+import { healFaultFields } from '../../dashboard/core/commands.ts';
+import type { DashboardCommand, HealFault } from '../../dashboard/core/source.ts';
 import { playgroundManifestMax } from './limits.ts';
 
 /**
@@ -28,6 +30,7 @@ export type Call =
   | { readonly type: 'pause'; readonly member: string; readonly forMs?: number }
   | { readonly type: 'partition'; readonly groups: readonly (readonly string[])[] }
   | { readonly type: 'heal' | 'addMaster' }
+  | HealFault
   | { readonly type: 'faults'; readonly plan: FaultPlan }
   /** With `master`, only the API server of that master is used. */
   | { readonly type: 'apply'; readonly manifest: string; readonly master?: string }
@@ -65,6 +68,7 @@ const fieldsOf: Readonly<Record<Call['type'], readonly [required: Fields, option
   pause: [{ member }, { forMs: wholeNumber(1, 3_600_000) }],
   partition: [{ groups: listOf(listOf(member)) }],
   heal: [{}],
+  healFault: [healFaultFields],
   addMaster: [{}],
   faults: [{ plan: object('a fault plan') }],
   apply: [{ manifest }, { master: member }],
@@ -112,6 +116,8 @@ export function describeCall(call: Call): string {
       return `cut off ${call.groups.map((group) => group.join(', ')).join(' | ')}`;
     case 'heal':
       return 'heal';
+    case 'healFault':
+      return `end ${call.fault} ${call.targets.join(', ')}`;
     case 'faults':
       return `inject ${JSON.stringify(call.plan)
         .replace(/^{"steps":|["[\]{}]/g, '')

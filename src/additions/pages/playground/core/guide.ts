@@ -3,7 +3,7 @@
  * scenarios.ts). It follows the state of the cluster, so it skips a step that the user has already done, and offers a
  * repair if the user has broken something that the scenario needs.
  */
-import type { Call, Performed } from './calls.ts';
+import { type Call, describeCall, type Performed } from './calls.ts';
 
 export interface Outage {
   /** A master, one of its parts, or a node. */
@@ -48,7 +48,8 @@ export interface Step {
   readonly meanwhile?: string;
   /** The replicas that may be unavailable. Default: none. */
   readonly tolerates?: 'minority' | 'all';
-  isReached(facts: Facts): boolean;
+  /** Absent if the step waits only for the calls of the step before. */
+  isReached?(facts: Facts): boolean;
   /** Returns whether the user has done what this step offers, or something with the same effect. */
   isDone?(facts: Facts): boolean;
   /** True if the guide goes back when the step before is no longer done. */
@@ -112,14 +113,17 @@ export function guideView({ title, steps }: Guide, done: number, facts: Facts): 
   const view = { title, step: index + 1, steps: steps.length, isWaiting: false, isRepair: false };
   const repair = isBusy ? null : (outageRepair(step, facts) ?? step.repair?.(facts));
   if (repair) return { ...view, ...repair, isRepair: true };
-  if (isBusy || !step.isReached(facts))
-    return {
-      ...view,
-      text: `Waiting for ${step.awaits} … ${step.meanwhile ?? ''}`.trimEnd(),
-      isWaiting: true,
-      next: null,
-    };
+  if (isBusy || step.isReached?.(facts) === false)
+    return { ...view, text: waitingText(step, facts), isWaiting: true, next: null };
   return { ...view, text: step.text(facts), next: step.next?.(facts) ?? null };
+}
+
+/** If a step has reached its state, it only waits for a call, or for the program that makes the calls. */
+function waitingText(step: Step, facts: Facts): string {
+  if (step.isReached?.(facts) !== true) return `Waiting for ${step.awaits} … ${step.meanwhile ?? ''}`.trimEnd();
+  const open = facts.performed.find(({ end }) => end === null);
+  if (open === undefined) return 'Waiting for the program to resume …';
+  return `Waiting for an action to end: ${describeCall(open.action)} …`;
 }
 
 function outageRepair({ tolerates }: Step, facts: Facts): Repair | null {

@@ -4,7 +4,7 @@
  */
 import type { DashboardCommand, Query, Update } from '../../dashboard/core/source.ts';
 import type { Run } from './address.ts';
-import type { Call, Performed } from './calls.ts';
+import type { Performed } from './calls.ts';
 import type { GuideView } from './guide.ts';
 import type { MessagesView } from './message-history.ts';
 import type { RaftView } from './raft-view.ts';
@@ -19,7 +19,7 @@ export interface PlaygroundState {
   readonly isProgramPaused: boolean;
   /** The speed that was reached lately, if the computer cannot keep up with the chosen one. */
   readonly reachedSpeed: number | null;
-  /** While a link is replayed, the time at which it ends. */
+  /** While a link is replayed or a reloaded page returns to its position, the time at which it ends. */
   readonly replaysUntilMs: number | null;
   /** Whether the run had the trace hash of its link. Null without a link, and before its end. */
   readonly matchesLink: boolean | null;
@@ -36,8 +36,11 @@ export interface PlaygroundControls {
   setSpeed(speed: number): void;
   /** Pauses, and runs until the next message is sent. `raft` skips other messages while two replicas run. */
   step(scope: 'raft' | 'all'): void;
-  /** Calls `done` when the call has ended, with the reason why it failed, or with null. */
-  call(call: Call, done: (problem: string | null) => void): void;
+  /**
+   * Calls `done` when the manifest is applied, with the reason why it failed, or with null. Paused time advances only
+   * until then.
+   */
+  apply(manifest: string, done: (problem: string | null) => void): void;
   send(command: DashboardCommand, done: (problem: string | null) => void): void;
   /** Makes the calls that the guide offers in this step. Time then passes, unless the user has paused it. */
   followGuide(step: number): void;

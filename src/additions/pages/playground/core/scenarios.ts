@@ -154,7 +154,6 @@ const splitBrain: Scenario = {
       awaits: 'both replies',
       tolerates: 'minority',
       isDone: isHealed,
-      isReached: () => true,
       text: (facts) =>
         `Writing blue ${outcome(facts, paints('blue'))}, and writing red ${outcome(facts, paints('red'))}. A leader needs a majority for each request, and only one side can have it, so the old leader's new entries stay uncommitted.`,
       next: () => ({ label: 'Heal the partition', calls: [{ type: 'heal' }] }),
@@ -201,7 +200,6 @@ const lostMajority: Scenario = {
       awaits: 'the request to time out',
       tolerates: 'all',
       isDone: hasMajority,
-      isReached: () => true,
       text: (facts) =>
         `The request ${outcome(facts, ({ type }) => type === 'apply')}. Without a majority, the cluster gives up availability to keep its data consistent.`,
       next: bringBack,
@@ -232,33 +230,28 @@ const unfencedLock: Scenario = {
     {
       awaits: 'Ann to get the lock',
       isDone: ({ isProgramPaused }) => isProgramPaused,
-      isReached: () => true,
       text: () =>
         'Ann holds the lock of a printer, and renews its lease of one second. She is about to write her name, but then her process stalls, as in a long garbage collection.',
       next: () => ({ label: 'Pause Ann for 3 s', calls: [{ type: 'pause', member: 'program', forMs: 3_000 }] }),
     },
     {
       awaits: 'Ann to wake up',
-      isReached: () => true,
       text: () => 'Her lease has expired during the pause, so the lock is free.',
       next: () => ({ label: 'Bob takes the lock', calls: [{ type: 'acquireLock', holder: 'bob', lock: 'printer' }] }),
     },
     {
       awaits: 'Bob to get the lock',
-      isReached: () => true,
       text: () => 'Bob holds the lock. Only he should write now.',
       next: () => ({ label: 'Bob writes his name', calls: [{ type: 'put', key, value: 'Bob', fence: 'bob' }] }),
     },
     {
       awaits: 'the write',
-      isReached: () => true,
       text: ({ stored }) =>
         `The store says "${stored(key)}". Ann checked her lock before the pause, and continues where she stopped.`,
       next: () => ({ label: 'Ann writes without a fence', calls: [{ type: 'put', key, value: 'Ann' }] }),
     },
     {
       awaits: 'the write',
-      isReached: () => true,
       text: ({ stored }) =>
         `The store says "${stored(key)}", although Bob holds the lock. A lock alone does not protect data. A fence lets the store check the lock together with the write.`,
       next: () => ({
@@ -271,7 +264,6 @@ const unfencedLock: Scenario = {
     },
     {
       awaits: 'both writes',
-      isReached: () => true,
       text: (facts) =>
         `Ann's fenced write ${outcome(facts, ({ type }) => type === 'put')}, and the store says "${facts.stored(key)}". Write through the lock, with lock.put or lock.transaction.`,
     },
