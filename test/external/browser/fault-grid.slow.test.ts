@@ -104,13 +104,16 @@ browserTest('the grid, the plan and the trace of a real failure agree on the fau
   const [image, module, reportFile] = ['counter.mjs', 'test.mjs', 'report.html'].map((name) => join(folder, name));
   await writeFile(image, counter);
   await writeFile(module, counterTest(image));
-  await fuzz(module, { runs: 100, failuresMax: 1, threads: 1, folder, reportFile });
+  // A fault that a request triggers has no time of its own.
+  for (let seed = 1, hasTime = false; seed <= 10 && !hasTime; seed += 1) {
+    const { failures } = await fuzz(module, { seed, runs: 100, failuresMax: 1, threads: 1, folder, reportFile });
+    hasTime = failures[0].placed.steps.every(({ when, message }) => (when ?? message) === undefined);
+  }
   const page = await openHtml(await readFile(reportFile, 'utf8'));
   const textOf = (name: string) => page.getByRole('region', { name, exact: true }).textContent();
   expect(await textOf('Result')).toMatch(/^Violated.*a number came twice.*kill node-0/);
   const failing = page.locator('[data-column]', { has: page.getByRole('img', { name: 'broke the test' }) });
   expect(await failing.getAttribute('data-column')).toMatch(/kill .*node/);
-  const [, time] = /its first fault is at (\d+\.\d+ s)/.exec(await textOf('Report'));
-  expect(await textOf('Report')).toMatch(new RegExp(`${time} +node-0 +killed`));
+  expect(await textOf('Report')).toMatch(/its first fault is at (\d+\.\d+ s).*\1 +node-0 +killed/s);
   await lookAtDrawings(page, 'grid-real');
 });

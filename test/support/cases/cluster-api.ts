@@ -103,7 +103,8 @@ export function testClusterApi(options: ClusterOptions): void {
     const begins$ = cluster.events$.pipe(filter(({ type }) => type === 'faultBegan'));
     const began = firstValueFrom(begins$.pipe(skip(count - 1)));
     const report = cluster.faults.run({ steps });
-    await began;
+    // A plan ends first if one of these faults cannot begin.
+    expect(await Promise.race([began, report])).toMatchObject({ type: 'faultBegan' });
     return { report };
   }
 
@@ -144,8 +145,8 @@ export function testClusterApi(options: ClusterOptions): void {
 
   test.each([
     ['resume', 'master-1', { slow: 'master-1', run: '90ms', of: '100ms' }],
-    ['resume', 'master-1/controllers/job', { pause: 'master-1/controllers/job' }],
-    ['restart', 'master-1/controllers/job', { kill: 'master-1/controllers/job' }],
+    ['resume', 'master-1/controllers/job-controller', { pause: 'master-1/controllers/job-controller' }],
+    ['restart', 'master-1/controllers/job-controller', { kill: 'master-1/controllers/job-controller' }],
   ])('%s of %s ends the fault of a plan', async (call, name, fault) => {
     const { report } = await begin([{ ...fault, for: '1h' }]);
     await cluster[call](name);

@@ -14,11 +14,12 @@ import { runExported } from './run-exported.ts';
 
 const web = { resource: 'deployments.v1.apps', namespace: 'default', name: 'web' };
 const queries: Query[] = [
-  ...(['board', 'timeline', 'recording', 'rates', 'faults', 'kinds'] as const).map((type) => ({ type })),
+  ...(['board', 'timeline', 'recording', 'rates', 'kinds'] as const).map((type) => ({ type })),
   { type: 'actors', find: '' },
   { type: 'table', resource: 'pods.v1.', namespace: '', node: 'node-0' },
   { type: 'yaml', ...web },
   { type: 'why', ...web },
+  { type: 'faults' },
 ];
 
 async function open(setup: Setup, planned = []) {
