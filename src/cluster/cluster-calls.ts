@@ -29,7 +29,6 @@ import {
 } from '../base/argument-checks.ts';
 import { emits, callOptions as options, rejects, rejectsEach, throws } from '../runtime/spawned/checked-calls.ts';
 import { supervisionCheck } from '../runtime/spawned/spawn-options.ts';
-import { faultNames } from './faults/core/kinds.ts';
 import { masterFields } from './options/core/control-plane.ts';
 
 const member = text('the name of a member such as "master-0"');
@@ -176,7 +175,7 @@ export const metricCalls = {
 
 export const planCalls = {
   run: rejects({ plan: anything, options: options({ signal, onFault: callback }) }),
-  heal: rejects({ options: options({ fault: oneOf(...faultNames), targets: listOf(member) }) }),
+  heal: rejects({ options: options({ fault: text('a kind of fault such as "isolate"'), targets: listOf(member) }) }),
 } as const;
 
 /** The methods of `cluster.webhooks` and `cluster.extensions`. */

@@ -14,7 +14,7 @@ import type { HostFaults } from '../../runtime/host/faults/host-faults.ts';
 import type { FaultRule } from '../../runtime/host/faults/link-faults.ts';
 import { etcdMember } from '../../store/protocol/etcd-member.ts';
 import { type FaultName, networkFaults } from '../faults/core/kinds.ts';
-import type { HealableFault } from '../faults/core/report.ts';
+import type { InjectedFault, LastingFault } from '../faults/core/report.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import { replacedError } from '../topology/member-list.ts';
 import { findTarget, type MemberTarget, pathsOfTarget, pathsOn } from '../topology/targets.ts';
@@ -32,6 +32,11 @@ import {
   wholeProgram,
 } from './member-faults.ts';
 import { type PodFaultSources, PodFaults } from './pod-faults.ts';
+
+export interface HealableFault extends LastingFault {
+  /** Ends the fault early, and resolves with its report. The plan goes on. */
+  readonly heal: () => Promise<InjectedFault>;
+}
 
 interface FaultSources extends PodFaultSources, MemberFaultSources {
   readonly tcpMembers: () => readonly string[];

@@ -5,6 +5,7 @@
  */
 
 import { filter, map, merge, NEVER, type Observable, Subject } from 'rxjs';
+import { argumentProblem, oneOf, optional } from '../../base/argument-checks.ts';
 import type { StringMap } from '../../kubernetes/api/object-meta.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import { checkCalls } from '../../runtime/spawned/checked-calls.ts';
@@ -16,17 +17,18 @@ import type { ApiClient } from '../api/api-client.ts';
 import { planCalls } from '../cluster-calls.ts';
 import type { ClusterEvent, Leadership } from '../events.ts';
 import type { ClusterFabric } from '../fabric/cluster-fabric.ts';
-import type { Faults } from '../fabric/faults.ts';
+import type { Faults, HealableFault } from '../fabric/faults.ts';
 import type { LifecycleQueue } from '../fabric/lifecycle-queue.ts';
 import { type FaultyClients, wholeCluster, wholeProgram } from '../fabric/member-faults.ts';
 import { hasPart, masterParts } from '../options/core/control-plane.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import type { StatusReader } from '../reports/status.ts';
+import { faultNames } from './core/kinds.ts';
 import { namedTargets } from './core/named-targets.ts';
 import { type PlannedFaults, type PlannedStep, parseFaultPlan } from './core/parse-plan.ts';
 import type { FaultPlan } from './core/plan.ts';
 import { FaultPlanError, shown } from './core/plan-error.ts';
-import type { FaultProgress, FaultReport, HealableFault, InjectedFault } from './core/report.ts';
+import type { FaultProgress, FaultReport, InjectedFault } from './core/report.ts';
 import type { SeenRequests } from './core/seen-requests.ts';
 import type { Membership, Needs } from './core/targets.ts';
 import { type Trigger } from './core/triggers.ts';
@@ -167,6 +169,8 @@ export class FaultPlans {
    * @example await cluster.faults.heal({ fault: 'slowDisk', targets: ['master-0'] });
    */
   async heal(options: Partial<Pick<InjectedFault, 'fault' | 'targets'>> = {}): Promise<readonly InjectedFault[]> {
+    const problem = argumentProblem('options.fault', optional(oneOf(...faultNames)), options.fault);
+    if (problem !== null) throw new ClusterOptionsError(problem);
     const keyOf = (names: readonly string[]): string => JSON.stringify(names.toSorted());
     const chosen = this.lasting().filter(
       ({ fault, targets }) =>

@@ -6,14 +6,16 @@
  * If the cluster is forked during the run, the fork runs the rest of the plan. It goes through the same steps again,
  * with the record of what has already happened.
  */
+
 import { filter, NEVER, type Observable, ReplaySubject, Subject, Subscription, skip, take, takeUntil } from 'rxjs';
 import { must } from '../../base/assert.ts';
 import { Random } from '../../base/random.ts';
 import type { ClusterEvent } from '../events.ts';
 import type { ClusterFabric } from '../fabric/cluster-fabric.ts';
+import type { HealableFault } from '../fabric/faults.ts';
 import { aimedAt } from './core/actions.ts';
 import type { PlannedFaults, PlannedStep } from './core/parse-plan.ts';
-import type { FaultProgress, FaultReport, HealableFault, InjectedFault } from './core/report.ts';
+import type { FaultProgress, FaultReport, InjectedFault } from './core/report.ts';
 import { SeenRequests } from './core/seen-requests.ts';
 import { beginsOf, momentsOf } from './core/timing.ts';
 import { type Trigger } from './core/triggers.ts';

@@ -28,10 +28,7 @@ export interface FaultProgress extends Omit<InjectedFault, 'untilMs'> {
 }
 
 /** A fault of a plan that is in effect, and whose time is up at `untilMs`. */
-export interface HealableFault extends Pick<InjectedFault, 'fault' | 'targets' | 'untilMs'> {
-  /** Ends the fault early, and resolves with its report. The plan goes on. */
-  readonly heal: () => Promise<InjectedFault>;
-}
+export type LastingFault = Pick<InjectedFault, 'fault' | 'targets' | 'untilMs'>;
 
 export interface FaultReport {
   readonly seed: number;

@@ -1,5 +1,5 @@
 /** What the dashboard shows about the faults of plans: those in effect, how they ended, and examples for its form. */
-import { faultProblem, type HealableFault, type InjectedFault } from '../../../../cluster/faults/core/report.ts';
+import { faultProblem, type InjectedFault, type LastingFault } from '../../../../cluster/faults/core/report.ts';
 import { emulatedVersions } from '../../../../kubernetes/kinds/features/features.ts';
 import type { FaultView } from './messages.ts';
 
@@ -21,7 +21,7 @@ const targetExamples: Readonly<Record<string, string>> = {
   addMasters: '1',
 };
 
-export function faultViews(faults: readonly HealableFault[], nowMs: number): readonly FaultView[] {
+export function faultViews(faults: readonly LastingFault[], nowMs: number): readonly FaultView[] {
   return faults.map(({ fault, targets, untilMs }) => {
     return { fault, targets, leftSeconds: Math.max(0, Math.ceil((untilMs - nowMs) / 1_000)) };
   });
