@@ -124,6 +124,24 @@ test('shrinking tells which fault of a shared run broke the test, or that none d
   expect(failingOf(generator.covered())).toEqual([]);
 });
 
+test.each([
+  ['20ms', 'brief'],
+  ['20s', 'beyond 15s'],
+])('a plan of no row that shrinks to a kill for %s marks that single fault', (lasts, duration) => {
+  const { generator } = search({}, { placesOf: () => [placeOf('node', 'node-0', { nodes: ['node-0'] })], runs: 1 });
+  const failing = () => generator.covered().singleFaults.filter(({ failures }) => failures > 0);
+  const planned = [
+    { at: '1s', pause: 'master-0', for: '1s' },
+    { at: '2s', kill: 'node-0', for: lasts },
+  ];
+  generator.blame(planned, planned);
+  expect(failing()).toEqual([]);
+  generator.blame(planned, planned.slice(1));
+  expect(failing()).toEqual([{ place: 'node-0', fault: 'kill the node', duration, runs: 1, failures: 1 }]);
+  generator.blame(planned, []);
+  expect(failing()).toEqual([]);
+});
+
 test('a fault of two steps does not count if only one has happened', () => {
   const happenedIn = (trial) => everyFaultHappens(trial).filter(({ step }) => !('delay' in trial.steps[step]));
   const { singleFaults } = search({}, { runs: 150, happenedIn });

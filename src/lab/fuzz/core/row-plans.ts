@@ -4,7 +4,7 @@
  * such as a pod.
  */
 
-import type { Random } from '../../../base/random.ts';
+import { Random } from '../../../base/random.ts';
 import { faultNames } from '../../../cluster/faults/core/kinds.ts';
 import type { FaultStep, FaultTrigger } from '../../../cluster/faults/core/plan.ts';
 import type { TrialStep } from '../../engine/core/trial.ts';
@@ -12,7 +12,7 @@ import { holding, logUniform } from './fault-columns.ts';
 import { isSingle, type Row } from './fault-table.ts';
 import type { Happened } from './feedback.ts';
 import { isRequest } from './places.ts';
-import { takeoverMs } from './timeouts.ts';
+import { outageMsOf, takeoverMs } from './timeouts.ts';
 
 export interface RowFaultPlan {
   readonly steps: readonly FaultStep[];
@@ -87,13 +87,34 @@ export function rowToBlame(
   planned: readonly TrialStep[],
   needed: readonly TrialStep[],
 ): Row | undefined {
-  const keyOf = (step: TrialStep | undefined): string =>
-    JSON.stringify(Object.entries(step ?? {}).filter(([name]) => identifyingFields.has(name)));
   const explaining = uses.filter(({ steps }) =>
     needed.every((step) => steps.some((index) => keyOf(planned[index]) === keyOf(step))),
   );
   const [row, ...others] = new Set(explaining.map((use) => use.row));
   return needed.length > 0 && others.length === 0 ? row : undefined;
+}
+
+/**
+ * Returns the single fault that consists of exactly these steps, with the longest duration that they reach. Shrinking
+ * can leave one of a plan that was made for no row, or for a place that only another fault had revealed.
+ */
+export function singleFaultOf(rows: readonly Row[], needed: readonly TrialStep[]): Row | undefined {
+  const keysOf = (steps: readonly object[]): string => [...new Set(steps.map(keyOf))].toSorted().join();
+  const wanted = keysOf(needed);
+  const lastsMs = Math.max(0, ...needed.map((step) => outageMsOf(step as FaultStep)));
+  const matching = rows.filter((row) => {
+    const { place, column, timeoutMs } = row;
+    if (!isSingle(row) || timeoutMs > lastsMs) return false;
+    const actions = column.actions({ place, forMs: 1, usualMs: 1, random: new Random(1) });
+    return wanted === keysOf(actions.map((action) => ({ ...(isRequest(place) && { when: place.name }), ...action })));
+  });
+  return matching.toSorted((one, other) => other.timeoutMs - one.timeoutMs)[0];
+}
+
+/** Identifies a step by its trigger, its fault and its targets. */
+function keyOf(step: object | undefined): string {
+  const fields = Object.entries(step ?? {}).filter(([name]) => identifyingFields.has(name));
+  return JSON.stringify(fields.map(([name, value]) => [name, [value].flat()]).toSorted());
 }
 
 /**

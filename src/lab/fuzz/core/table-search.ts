@@ -17,7 +17,7 @@ import { isActor } from './places.ts';
 import { doActorsTalk, randomPlans } from './random-plans.ts';
 import { noticedBy, type RareSituation } from './rare-situations.ts';
 import { nextRoutine, RowOrder, runsFor } from './row-order.ts';
-import { planInTurn, type RowFaultPlan, rowToBlame, triedRows } from './row-plans.ts';
+import { planInTurn, type RowFaultPlan, rowToBlame, singleFaultOf, triedRows } from './row-plans.ts';
 import type { Covered } from './single-faults.ts';
 import type { Setup } from './workload-generator.ts';
 
@@ -120,8 +120,11 @@ export class TableSearch implements FuzzGenerator {
 
   blame(planned: Trial['steps'], needed: Trial['steps']): void {
     const plan = this.#plans.get(planned) ?? { uses: [] };
-    for (const { row } of plan.uses ?? []) row.tally.failedPlans.delete(planned);
-    rowToBlame(plan, planned, needed)?.tally.failedPlans.add(planned);
+    const rows = this.#table.rows();
+    for (const { tally } of [...rows, ...(plan.uses ?? []).map(({ row }) => row)]) tally.failedPlans.delete(planned);
+    const blamed = rowToBlame(plan, planned, needed);
+    blamed?.tally.failedPlans.add(planned);
+    if (blamed === undefined || !isSingle(blamed)) singleFaultOf(rows, needed)?.tally.failedPlans.add(planned);
   }
 
   #randomEvery(): number {
