@@ -3,6 +3,7 @@
  * them at run time. `throws`, `rejects` and `emits` say how a method reports an invalid argument: as an exception,
  * through its Promise or through its Observable.
  */
+
 import {
   accepting,
   anything,
@@ -174,6 +175,7 @@ export const metricCalls = {
 
 export const planCalls = {
   run: rejects({ plan: anything, options: options({ signal, onFault: callback }) }),
+  heal: rejects({ options: options({ fault: text('a kind of fault such as "isolate"'), targets: listOf(member) }) }),
 } as const;
 
 /** The methods of `cluster.webhooks` and `cluster.extensions`. */

@@ -5,6 +5,7 @@
  */
 
 import { filter, map, merge, NEVER, type Observable, Subject } from 'rxjs';
+import { argumentProblem, oneOf, optional } from '../../base/argument-checks.ts';
 import type { StringMap } from '../../kubernetes/api/object-meta.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import { checkCalls } from '../../runtime/spawned/checked-calls.ts';
@@ -16,17 +17,18 @@ import type { ApiClient } from '../api/api-client.ts';
 import { planCalls } from '../cluster-calls.ts';
 import type { ClusterEvent, Leadership } from '../events.ts';
 import type { ClusterFabric } from '../fabric/cluster-fabric.ts';
-import type { Faults } from '../fabric/faults.ts';
+import type { Faults, HealableFault } from '../fabric/faults.ts';
 import type { LifecycleQueue } from '../fabric/lifecycle-queue.ts';
 import { type FaultyClients, wholeCluster, wholeProgram } from '../fabric/member-faults.ts';
 import { hasPart, masterParts } from '../options/core/control-plane.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import type { StatusReader } from '../reports/status.ts';
+import { faultNames } from './core/kinds.ts';
 import { namedTargets } from './core/named-targets.ts';
 import { type PlannedFaults, type PlannedStep, parseFaultPlan } from './core/parse-plan.ts';
 import type { FaultPlan } from './core/plan.ts';
 import { FaultPlanError, shown } from './core/plan-error.ts';
-import type { FaultProgress, FaultReport } from './core/report.ts';
+import type { FaultProgress, FaultReport, InjectedFault } from './core/report.ts';
 import type { SeenRequests } from './core/seen-requests.ts';
 import { clientsIn } from './core/site-clients.ts';
 import type { Membership, Needs } from './core/targets.ts';
@@ -160,6 +162,28 @@ export class FaultPlans {
   async ended(): Promise<readonly FaultReport[]> {
     const reports = [...this.#running.values()].map(({ report }) => report);
     return this.#sources.fabric.drive(Promise.all(reports));
+  }
+
+  /**
+   * Heals the faults of running plans before their time is up, and resolves with their reports. Without options, it
+   * heals all faults that have a duration. `fault` selects one kind, and `targets` the faults with exactly these
+   * targets. The plans go on with their later steps.
+   * @example await cluster.faults.heal({ fault: 'slowDisk', targets: ['master-0'] });
+   */
+  async heal(options: Partial<Pick<InjectedFault, 'fault' | 'targets'>> = {}): Promise<readonly InjectedFault[]> {
+    const problem = argumentProblem('options.fault', optional(oneOf(...faultNames)), options.fault);
+    if (problem !== null) throw new ClusterOptionsError(problem);
+    const keyOf = (names: readonly string[]): string => JSON.stringify(names.toSorted());
+    const chosen = this.lasting().filter(
+      ({ fault, targets }) =>
+        fault === (options.fault ?? fault) && keyOf(targets) === keyOf(options.targets ?? targets),
+    );
+    return this.#sources.fabric.drive(Promise.all(chosen.map(({ heal }) => heal())));
+  }
+
+  /** Returns the faults of all plans that are in effect and have a duration. @internal */
+  lasting(): readonly HealableFault[] {
+    return [...this.#running.values()].flatMap(({ run }) => run.lasting());
   }
 
   /**

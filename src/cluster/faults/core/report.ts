@@ -27,6 +27,9 @@ export interface FaultProgress extends Omit<InjectedFault, 'untilMs'> {
   readonly untilMs: number | null;
 }
 
+/** A fault of a plan that is in effect, and whose time is up at `untilMs`. */
+export type LastingFault = Pick<InjectedFault, 'fault' | 'targets' | 'untilMs'>;
+
 export interface FaultReport {
   readonly seed: number;
   readonly fromMs: number;

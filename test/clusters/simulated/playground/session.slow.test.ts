@@ -19,6 +19,7 @@ const queries: Query[] = [
   { type: 'table', resource: 'pods.v1.', namespace: '', node: 'node-0' },
   { type: 'yaml', ...web },
   { type: 'why', ...web },
+  { type: 'faults' },
 ];
 
 async function open(setup: Setup, planned = []) {
@@ -37,6 +38,7 @@ function drawCall(random: Random, cluster: Cluster): Call {
     { type: 'partition', groups: [[master]] },
     { type: pick(['heal', 'heal', 'addMaster'] as const) },
     { type: 'removeMaster', member: master },
+    { type: 'healFault', fault: pick(['kill', 'isolate', 'pause'] as const), targets: [master] },
     { type: 'pause', member: pick(['program', 'cluster', master]), forMs: 700 },
     {
       type: 'faults',
