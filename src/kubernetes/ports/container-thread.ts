@@ -4,6 +4,7 @@
  * option `images` maps to a file or a folder of the user.
  */
 
+import type { ImageFacts } from './image-facts.ts';
 import type { PodFaults, PodLocation } from './pod-faults.ts';
 import type { NameServerAddress, ProgramUser, Uncaught } from './programs-port.ts';
 import type { RouteChanges, SocketAddress } from './routes.ts';
@@ -37,6 +38,8 @@ export interface ProjectPlace {
   readonly copies?: readonly { readonly path: string; readonly source: string }[];
   /** Absent without a Dockerfile. */
   readonly omissions?: Omissions;
+  /** Absent without a Dockerfile. */
+  readonly facts?: ImageFacts;
   readonly workingDirectory: string;
 }
 

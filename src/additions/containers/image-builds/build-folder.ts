@@ -7,7 +7,7 @@ import { lstat, readdir, readFile, readlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { permissionsOf } from '../../../platform/system/files.ts';
 import { millisecondsPerSecond } from '../image-store/image-archive.ts';
-import { type IgnoreRules, ignoreRules } from '../images/build-files.ts';
+import { type IgnoreRules, ignoreRules } from '../images/dockerignore.ts';
 import { FileTree } from '../images/file-tree.ts';
 import type { NewEntry } from './layer-writer.ts';
 

@@ -23,7 +23,7 @@ import {
   stagesOf,
   targetStage,
 } from '../images/build-stages.ts';
-import { parseDockerfile } from '../images/dockerfile.ts';
+import { invalidAt, parseDockerfile } from '../images/dockerfile.ts';
 import { layersMax } from '../images/limits.ts';
 import type { ImageConfig, InvalidInput } from '../images/manifest.ts';
 import { configBytes } from '../images/push-flow.ts';
@@ -110,7 +110,12 @@ class Dockerfile {
     const instructions = this.#accept(parseDockerfile(text));
     this.#stages = this.#accept(stagesOf(instructions, asked.arguments, ownArchitecture));
     this.#target = this.#accept(targetStage(this.#stages.stages, asked.target));
-    for (const number of this.#stages.stages.keys()) this.#plan(number, emptyConfig);
+    const steps = this.#stages.stages.flatMap((_, number) => this.#plan(number, emptyConfig).steps);
+    const download = steps.find((step) => step.type === 'copy' && step.addresses.length > 0);
+    if (download)
+      this.#accept(invalidAt(download, 'ADD of addresses is not supported: download the file first, or with RUN'));
+    const trigger = this.#stages.stages[this.#target]?.instructions.find(({ name }) => name === 'ONBUILD');
+    if (trigger) this.#accept(invalidAt(trigger, 'an image cannot store ONBUILD: use it only in a stage below others'));
   }
 
   async build(shared: Pick<BuildTools, 'cache' | 'files' | 'containers'>): Promise<BuiltImage> {

@@ -6,6 +6,7 @@ import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
+import { changedMode } from '../../shell/interpreter/modes.ts';
 import { millisecondsPerSecond } from '../image-store/image-archive.ts';
 import { type CopiedFile, type FoundFile, findSources, placeFiles } from '../images/build-files.ts';
 import type { BuildStep, CopyStep, FolderStep, RunStep } from '../images/build-plan.ts';
@@ -143,7 +144,7 @@ async function writeFiles(
   { cache }: BuildTools,
   placed: readonly CopiedFile<NewEntry>[] | null,
   owner: Owner | null,
-  mode: number | null,
+  mode: string | null,
   line: number,
 ): Promise<StoredLayer | null> {
   if (placed === null) throw new Error(`line ${line}: the destination is a link that leads out of the image`);
@@ -152,7 +153,12 @@ async function writeFiles(
   const folder = { type: 'directory', mode: folderMode, uid, gid, modifiedAt: now(), target: '' } as const;
   const entries = placed.map(({ file, to }): NewEntry => {
     if (file === null) return { ...folder, path: to, content: nothing };
-    return { ...file, ...owner, path: to, mode: mode ?? file.mode };
+    return {
+      ...file,
+      ...owner,
+      path: to,
+      mode: mode === null ? file.mode : changedMode(mode, file.mode, file.type === 'directory'),
+    };
   });
   return writeLayer(cache.layers, entries, null);
 }

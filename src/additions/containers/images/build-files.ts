@@ -4,6 +4,7 @@
  */
 import type { CopyStep } from './build-plan.ts';
 import { invalidAt } from './dockerfile.ts';
+import { patternOf } from './dockerignore.ts';
 import { cleanParts, type FileTree, partsOf, type TreeFile } from './file-tree.ts';
 import type { InvalidInput } from './manifest.ts';
 
@@ -20,34 +21,6 @@ export interface FoundFile<File extends TreeFile> {
 export interface CopiedFile<File extends TreeFile> {
   readonly file: File | null;
   readonly to: string;
-}
-
-export interface IgnoreRules {
-  isIgnored(path: string): boolean;
-  /** False if everything in an ignored folder is ignored, too. */
-  readonly hasExceptions: boolean;
-}
-
-/**
- * Parses `.dockerignore`. The last matching line decides, and lines with `!` bring files back. Models
- * moby/patternmatcher.
- */
-export function ignoreRules(text: string): IgnoreRules {
-  const rules = text
-    .split('\n')
-    .map((line) => line.trim())
-    .filter((line) => line !== '' && !line.startsWith('#'))
-    .map((line) => {
-      const isKept = line.startsWith('!');
-      return { isKept, pattern: patternOf(partsOf(isKept ? line.slice(1) : line).join('/'), '(/.*)?') };
-    });
-  return {
-    isIgnored: (path) => {
-      const last = rules.findLast(({ pattern }) => pattern.test(path));
-      return last !== undefined && !last.isKept;
-    },
-    hasExceptions: rules.some(({ isKept }) => isKept),
-  };
 }
 
 /** Returns the files of a step, or an error if a source does not exist. Folders stand for what is in them. */
@@ -93,7 +66,7 @@ function matches(parts: readonly string[], tree: FileTree): readonly string[] {
   const path = [start, ...rest].filter((part) => part !== '').join('/');
   if (wild < 0) return path === '' || tree.find(path) !== undefined ? [path] : [];
   const pattern = patternOf(path, '');
-  return Array.from(tree.all(), (file) => file.path).filter((each) => pattern.test(each));
+  return Array.from(tree.all(), (file) => file.path).filter((each) => pattern?.test(each));
 }
 
 function insideOf<File extends TreeFile>(
@@ -136,15 +109,4 @@ export function placeFiles<File extends TreeFile>(
     place(path, file);
   }
   return Array.from(placed, ([to, file]) => ({ to, file }));
-}
-
-/** `*` and `?` match within a name, and `**` any number of folders. */
-function patternOf(glob: string, end: string): RegExp {
-  const source = glob.replaceAll(/\[[^\]/]+\]|\*\*\/?|\*|\?|[.+^${}()|[\]\\]/g, (sign) => {
-    if (sign === '**/') return '(?:.*/)?';
-    if (sign === '**') return '.*';
-    if (sign.length > 1) return sign.replace('\\', '\\\\');
-    return sign === '*' ? '[^/]*' : sign === '?' ? '[^/]' : `\\${sign}`;
-  });
-  return new RegExp(`^${source}${end}$`, 's');
 }

@@ -2,15 +2,16 @@
  * Turns the instructions of one stage of a Dockerfile into a build plan: the settings of the image, and the steps that
  * change its files. It does no I/O; the image builder carries the steps out. Models the Dockerfile reference of Docker.
  */
+import { changedMode } from '../../shell/interpreter/modes.ts';
 import { type RunCommand, runCommandOf } from './build-run.ts';
 import { type BuildArguments, type BuildStage, type ImageOrigin, originOf, setArguments } from './build-stages.ts';
-import { type Instruction, invalidAt } from './dockerfile.ts';
-import { itemsOf, listOf, wordsOf } from './dockerfile-words.ts';
+import { heredocName, invalidAt, readingAt } from './dockerfile.ts';
+import { type Instruction, instructionProblem, valuesOf } from './dockerfile-instructions.ts';
 import { cleanParts } from './file-tree.ts';
 import { healthcheckOf } from './healthcheck.ts';
 import type { ImageConfig, ImageDescription, InvalidInput } from './manifest.ts';
 import { signalNumber, signalProblem } from './stop-signal.ts';
-import { expanded } from './substitution.ts';
+import { expanded, InstructionError, wordOf, wordsOf } from './substitution.ts';
 
 /** Files that go into the image. */
 export interface CopyStep {
@@ -20,14 +21,18 @@ export interface CopyStep {
   readonly from: ImageOrigin | null;
   /** Paths in the build folder, or in the image of `from`. They can contain `*` and `?`. */
   readonly sources: readonly string[];
+  /** The URLs that ADD downloads. */
+  readonly addresses: readonly string[];
   /** Files whose content is in the Dockerfile. */
   readonly documents: readonly { readonly name: string; readonly text: string }[];
   /** An absolute path. It ends with a slash if it is a folder. */
   readonly destination: string;
   /** `USER[:GROUP]`. Null for root, or for the owner in the image of `from`. */
   readonly owner: string | null;
-  /** Null to keep the mode of each file. */
-  readonly mode: number | null;
+  /** An argument of `chmod`. Null to keep the mode of each file. */
+  readonly mode: string | null;
+  /** True for `--link`. */
+  readonly isLinked: boolean;
   /** True if archives are unpacked. */
   readonly unpacks: boolean;
   /** True if the folders above a source are copied, too. Those before `/./` are left out. Absent for false. */
@@ -75,14 +80,14 @@ export interface StageContext {
 
 /** Applies the instructions of a stage to the settings of its base. */
 export function planStage(
-  { instructions }: BuildStage,
+  { instructions }: Pick<BuildStage, 'instructions'>,
   context: StageContext,
   base: ImageConfig,
 ): StagePlan | InvalidInput {
   const stage = new Stage(context, base);
   for (const instruction of instructions) {
-    const problem = stage.apply(instruction);
-    if (problem !== null) return invalidAt(instruction, problem);
+    const problem = instructionProblem(instruction) ?? readingAt(instruction, () => stage.apply(instruction));
+    if (problem !== null) return typeof problem === 'string' ? invalidAt(instruction, problem) : problem;
   }
   return stage.plan();
 }
@@ -90,22 +95,6 @@ export function planStage(
 const defaultShell = ['/bin/sh', '-c'];
 /** RUN gets these without ARG. */
 const proxyArgument = /^(https?|ftp|no|all)_proxy$/i;
-const withFlags = new Set(['COPY', 'ADD', 'RUN', 'HEALTHCHECK']);
-/** The variables of the others are for a shell in the container. */
-const withVariables = new Set([
-  'ADD',
-  'ARG',
-  'COPY',
-  'ENV',
-  'EXPOSE',
-  'LABEL',
-  'STOPSIGNAL',
-  'USER',
-  'VOLUME',
-  'WORKDIR',
-]);
-/** Their arguments can have the form `["a", "b"]`. */
-const withLists = new Set(['ADD', 'COPY', 'VOLUME']);
 const remoteSource = /^(\w+:\/\/|git@)/;
 
 class Stage {
@@ -113,10 +102,10 @@ class Stage {
   readonly #arguments: Map<string, string>;
   readonly #env: Map<string, string>;
   readonly #steps: BuildStep[] = [];
+  /** What `$NAME` and RUN see. The latest ARG or ENV of a name counts. */
+  readonly #variables: Map<string, string>;
   #config: ImageConfig;
   #hasCommand = false;
-  /** What is wrong with a variable of the current instruction. */
-  #problem: string | null = null;
 
   constructor(context: StageContext, base: ImageConfig) {
     this.#context = context;
@@ -124,6 +113,7 @@ class Stage {
     this.#arguments = new Map([...proxies, ...(context.inherited ?? [])]);
     this.#config = base;
     this.#env = new Map(base.env.map(({ name, value }) => [name, value]));
+    this.#variables = new Map([...this.#arguments, ...this.#env]);
   }
 
   plan(): StagePlan {
@@ -131,59 +121,54 @@ class Stage {
     return { type: 'plan', config, steps: this.#steps, arguments: this.#arguments };
   }
 
-  /** Returns the reason if the instruction is not supported. */
+  /** Returns what is wrong with the instruction, or throws that as an `InstructionError`. */
   apply(instruction: Instruction): string | null {
-    const { name, flags } = instruction;
-    if (flags.size > 0 && !withFlags.has(name)) return `${name} --${[...flags.keys()].join(', --')} is not supported`;
-    this.#problem = null;
-    const problem = this.#carryOut(instruction);
-    return this.#problem ?? problem;
-  }
-
-  readonly #report = (problem: string): void => {
-    this.#problem ??= problem;
-  };
-
-  #carryOut(instruction: Instruction): string | null {
-    const { name, text, escape } = instruction;
-    const read = withLists.has(name) ? itemsOf : wordsOf;
-    const words = withVariables.has(name) ? read(text, this.#lookup, escape, this.#report) : [];
-    const [first = ''] = words;
+    const { name, args, escape } = instruction;
+    const read = (word: string): string => wordOf(word, this.#lookup, escape);
+    const [first = ''] = args;
     switch (name) {
       case 'ARG':
-        setArguments(this.#arguments, instruction, this.#context.given, this.#context.globals, this.#lookup);
-        return null;
+        return this.#setArguments(instruction);
       case 'ENV':
-        return setPairs(words, text, (key, value) => this.#env.set(key, value));
+        for (const [key, value] of inPairs(args.map(read))) {
+          this.#env.set(key, value);
+          this.#variables.set(key, value);
+        }
+        return null;
       case 'LABEL':
-        return setPairs(words, text, (key, value) => this.#describe('Labels', { [key]: value }));
-      case 'EXPOSE':
-        return this.#describe('ExposedPorts', Object.fromEntries(words.flatMap(portsOf).map((port) => [port, {}])));
+        return this.#describe('Labels', Object.fromEntries(inPairs(args.map(read))));
+      case 'EXPOSE': {
+        const ports = args.flatMap((word) => wordsOf(word, this.#lookup, escape)).flatMap(portsOf);
+        return this.#describe('ExposedPorts', Object.fromEntries(ports.map((port) => [port, {}])));
+      }
       case 'VOLUME':
-        return this.#describe('Volumes', Object.fromEntries(words.map((path) => [path, {}])));
+        if (args.some((path) => path.trim() === '')) return 'expected a path in VOLUME, not an empty string';
+        return this.#describe('Volumes', Object.fromEntries(args.map((path) => [read(path.trim()), {}])));
       case 'USER':
-        return this.#set({ user: first });
+        return this.#set({ user: read(first) });
       case 'STOPSIGNAL':
-        return signalNumber(first) === null ? signalProblem(first) : this.#set({ stopSignal: first });
+        return signalNumber(read(first)) === null ? signalProblem(read(first)) : this.#set({ stopSignal: read(first) });
       case 'WORKDIR':
-        return this.#enter(instruction, first);
+        return this.#enter(instruction, read(first));
       case 'SHELL':
-        return this.#setShell(text);
+        return this.#describe('Shell', args);
       case 'CMD':
         this.#hasCommand = true;
-        return this.#set({ command: this.#commandOf(text) });
+        return this.#set({ command: this.#commandOf(instruction) });
       case 'ENTRYPOINT':
         // As in Docker, the command of the base belongs to its own entry point.
-        return this.#set({ entrypoint: this.#commandOf(text), ...(this.#hasCommand ? {} : { command: [] }) });
+        return this.#set({ entrypoint: this.#commandOf(instruction), ...(this.#hasCommand ? {} : { command: [] }) });
       case 'HEALTHCHECK': {
         const check = healthcheckOf(instruction);
         return typeof check === 'string' ? check : this.#describe('Healthcheck', check);
       }
       case 'COPY':
       case 'ADD':
-        return this.#copy(instruction, words);
+        return this.#copy(instruction, read);
       case 'RUN':
         return this.#run(instruction);
+      // `stagesOf` has passed the trigger on to the stages that are built on this one.
+      case 'ONBUILD':
       case 'MAINTAINER':
         return null;
       default:
@@ -191,7 +176,16 @@ class Stage {
     }
   }
 
-  readonly #lookup = (name: string): string | undefined => this.#env.get(name) ?? this.#arguments.get(name);
+  readonly #lookup = (name: string): string | undefined => this.#variables.get(name);
+
+  #setArguments(instruction: Instruction): null {
+    const set = (name: string, value: string): Map<string, string> => {
+      this.#arguments.set(name, value);
+      return this.#variables.set(name, value);
+    };
+    setArguments({ get: this.#lookup, set }, instruction, this.#context.given, this.#context.globals);
+    return null;
+  }
 
   #set(change: Partial<ImageConfig>): null {
     this.#config = { ...this.#config, ...change };
@@ -205,19 +199,13 @@ class Stage {
     return this.#set({ description: { ...description, [name]: isWhole ? value : { ...description[name], ...value } } });
   }
 
-  #setShell(text: string): string | null {
-    const shell = listOf(text);
-    if (shell === null || shell.length === 0) return `expected SHELL ["PROGRAM", "ARGUMENT"], not ${text}`;
-    return this.#describe('Shell', shell);
-  }
-
   get #shell(): readonly string[] {
     return this.#config.description?.Shell ?? defaultShell;
   }
 
   /** A command without brackets runs in a shell. */
-  #commandOf(text: string): readonly string[] {
-    return listOf(text) ?? [...this.#shell, text];
+  #commandOf({ args, isList }: Instruction): readonly string[] {
+    return isList ? args : [...this.#shell, ...args];
   }
 
   #enter({ line }: Instruction, path: string): null {
@@ -238,47 +226,56 @@ class Stage {
     const command = runCommandOf(instruction, this.#shell);
     if (typeof command === 'string') return command;
     const { user = '', workingDirectory } = this.#config;
-    const env = pairsOf(new Map([...this.#arguments, ...this.#env]));
+    const env = pairsOf(this.#variables);
     this.#steps.push({ type: 'run', line: instruction.line, ...command, env, user, workingDirectory });
     return null;
   }
 
-  #copy({ name, line, flags, heredocs }: Instruction, paths: readonly string[]): string | null {
-    const flag = (each: string): string | null => {
-      const value = flags.get(each)?.at(-1);
-      return value === undefined ? null : expanded(value, this.#lookup, this.#report);
-    };
-    const known = new Set(['chown', 'chmod', 'link', ...(name === 'COPY' ? ['from', 'parents'] : [])]);
-    const unknown = [...flags.keys()].find((each) => !known.has(each));
-    if (unknown !== undefined) return `${name} --${unknown} is not supported`;
-    const mode = flag('chmod');
-    if (mode !== null && !/^[0-7]{3,4}$/.test(mode)) return 'expected an octal number in --chmod, such as --chmod=755';
-    const last = paths.at(-1) ?? '';
-    const sources = paths.slice(0, -1).filter((path) => !path.startsWith('<<'));
-    if (paths.length < 2) return `expected ${name} SOURCE... DESTINATION`;
-    if (sources.some((source) => remoteSource.test(source))) {
-      return `${name} of addresses is not supported: download the file first, or with RUN`;
-    }
-    const keepsParents = flags.has('parents') && flag('parents') !== 'false';
-    const isFolder = /(^|\/)\.{0,2}$/.test(last) || paths.length > 2 || keepsParents;
+  #copy(instruction: Instruction, read: (word: string) => string): string | null {
+    const { name, line, args, heredocs } = instruction;
+    const flag = (each: string): string | null => valuesOf(instruction, each).map(read)[0] || null;
+    const isOn = (each: string, usual = false): boolean => (flag(each)?.toLowerCase() ?? String(usual)) === 'true';
+    const [from] = valuesOf(instruction, 'from');
+    if (from?.includes('$')) return `--from=${from} cannot have a variable: add a stage with FROM ${from} AS NAME`;
+    if (heredocName(args.at(-1) ?? '') !== null) return `expected a path as the last argument of ${name}`;
+    const last = read(args.at(-1) ?? '');
+    const given = args
+      .slice(0, -1)
+      .filter((word) => heredocName(word) === null)
+      .map(read);
+    const addresses = given.filter((source) => remoteSource.test(source));
+    if (addresses.length > 0 && name === 'COPY') return `COPY cannot download ${addresses[0]}: use ADD`;
+    const keepsParents = isOn('parents');
+    const isFolder = /(^|\/)\.{0,2}$/.test(last) || args.length > 2 || keepsParents;
     const destination = `${this.#absolute(last).replace(/\/+$/, '')}${isFolder ? '/' : ''}`;
-    const from = flag('from');
     this.#steps.push({
       type: 'copy',
       line,
-      from: from === null ? null : originOf(from, this.#context.before),
-      sources,
+      from: from ? originOf(from, this.#context.before) : null,
+      sources: given.filter((source) => !addresses.includes(source)),
+      addresses,
       documents: heredocs.map((each) => ({
         name: each.name,
-        text: each.hasVariables ? expanded(each.text, this.#lookup, this.#report) : each.text,
+        text: each.hasVariables ? expanded(each.text, this.#lookup) : each.text,
       })),
       destination: destination === '' ? '/' : destination,
       owner: flag('chown'),
-      mode: mode === null ? null : Number.parseInt(mode, 8),
-      unpacks: name === 'ADD',
+      mode: checkedMode(flag('chmod')),
+      isLinked: isOn('link'),
+      unpacks: isOn('unpack', name === 'ADD'),
       ...(keepsParents ? { keepsParents } : {}),
     });
     return null;
+  }
+}
+
+function checkedMode(mode: string | null): string | null {
+  const plain = mode?.replace(/^0+(?=\d{4})/, '') ?? null;
+  try {
+    if (plain !== null) changedMode(plain, 0, false);
+    return plain;
+  } catch {
+    throw new InstructionError(`expected a mode such as 755 or u+x in --chmod, not ${mode}`);
   }
 }
 
@@ -286,24 +283,19 @@ function pairsOf(values: ReadonlyMap<string, string>): ImageConfig['env'] {
   return Array.from(values, ([name, value]) => ({ name, value }));
 }
 
-/** Takes `NAME=VALUE...`, or the old form `NAME VALUE`. */
-function setPairs(words: readonly string[], text: string, set: (key: string, value: string) => void): string | null {
-  const [first = '', ...rest] = words;
-  if (!first.includes('=')) {
-    if (rest.length === 0) return `expected NAME=VALUE, not ${text}`;
-    set(first, rest.join(' '));
-    return null;
-  }
-  const wrong = words.find((word) => !/^[^=]+=/.test(word));
-  if (wrong !== undefined) return `expected NAME=VALUE, not ${wrong}`;
-  for (const word of words) set(word.slice(0, word.indexOf('=')), word.slice(word.indexOf('=') + 1));
-  return null;
+function inPairs(words: readonly string[]): readonly (readonly [string, string])[] {
+  return words.flatMap((word, index) => (index % 2 === 0 ? [[word, words[index + 1] ?? ''] as const] : []));
 }
 
 /** Returns the ports of `80`, `53/udp` or `8000-8003`. */
 function portsOf(text: string): readonly string[] {
-  const [range = '', protocol = 'tcp'] = text.split('/');
-  const [first = '', last = first] = range.split('-');
+  const [range = '', protocol = 'tcp'] = text.toLowerCase().split('/');
+  const [first = '', last = first] = range.replace(/^.*:/, '').split('-');
+  if (
+    ![first, last].every((port) => /^\d+$/.test(port) && Number(port) < 65_536) ||
+    !/^(?:tcp|udp|sctp|)$/i.test(protocol)
+  )
+    throw new InstructionError(`expected a port such as 80 or 53/udp in EXPOSE, not ${text}`);
   const count = Number(last) - Number(first) + 1;
   if (!(count > 1)) return [`${first}/${protocol}`];
   return Array.from({ length: Math.min(count, 65_536) }, (_, index) => `${Number(first) + index}/${protocol}`);

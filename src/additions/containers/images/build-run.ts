@@ -2,8 +2,8 @@
  * Decides which command a RUN instruction of a Dockerfile starts, and with which mounts and network. It does no I/O;
  * the image builder runs the command.
  */
-import type { Instruction } from './dockerfile.ts';
-import { listOf } from './dockerfile-words.ts';
+import { heredocName } from './dockerfile.ts';
+import { type Instruction, valuesOf } from './dockerfile-instructions.ts';
 
 /** A folder that the command sees, but that is not part of the image. */
 interface RunMount {
@@ -33,21 +33,21 @@ const scriptFolder = '/dev/pipes';
 
 /** Returns the command, or what is wrong with the instruction. */
 export function runCommandOf(instruction: Instruction, shell: readonly string[]): RunCommand | string {
-  const { flags, text, heredocs } = instruction;
-  const unknown = [...flags.keys()].find((flag) => flag !== 'mount' && flag !== 'network');
+  const { args, isList, text, heredocs } = instruction;
+  const unknown = ['security', 'device'].find((flag) => valuesOf(instruction, flag).length > 0);
   if (unknown !== undefined) return `RUN --${unknown} is not supported`;
-  const network = flags.get('network')?.at(-1) ?? 'default';
+  const [network = 'default'] = valuesOf(instruction, 'network');
   if (!/^(default|host|none)$/.test(network)) return `expected host or none in --network, not ${network}`;
   const mounts: RunMount[] = [];
-  for (const flag of flags.get('mount') ?? []) {
+  for (const flag of valuesOf(instruction, 'mount')) {
     const mount = mountOf(flag);
     if (typeof mount === 'string') return mount;
     mounts.push(mount);
   }
   const shared = { mounts, network: network === 'default' ? null : (network as RunNetwork) };
   const [first] = heredocs;
-  if (first === undefined) return { argv: listOf(text) ?? [...shell, text], script: null, ...shared };
-  const isAlone = heredocs.length === 1 && /^<<-?["']?[\w.]+["']?$/.test(text);
+  if (first === undefined) return { argv: isList ? args : [...shell, text], script: null, ...shared };
+  const isAlone = heredocs.length === 1 && heredocName(text) !== null;
   if (!isAlone) {
     const whole = [text, ...heredocs.map((each) => each.text + each.name)].join('\n');
     return { argv: [...shell, whole], script: null, ...shared };

@@ -1,6 +1,5 @@
 /** Parses HEALTHCHECK of a Dockerfile, as Docker stores it. Kubernetes has its own probes, and ignores it. */
-import type { Instruction } from './dockerfile.ts';
-import { listOf } from './dockerfile-words.ts';
+import { type Instruction, valuesOf } from './dockerfile-instructions.ts';
 import type { Healthcheck } from './manifest.ts';
 
 const nanoseconds: Readonly<Record<string, number>> = { ns: 1, us: 1e3, µs: 1e3, ms: 1e6, s: 1e9, m: 6e10, h: 3.6e12 };
@@ -12,29 +11,30 @@ const times = {
 } as const;
 
 /** Returns the check, or what is wrong with it. */
-export function healthcheckOf({ flags, text }: Instruction): Healthcheck | string {
+export function healthcheckOf(instruction: Instruction): Healthcheck | string {
+  const { text, args, isList } = instruction;
+  const [type = '', ...command] = args;
   if (/^NONE$/i.test(text)) return { Test: ['NONE'] };
-  const [, command] = /^CMD\s+(.+)$/is.exec(text) ?? [];
-  if (command === undefined) return `expected HEALTHCHECK CMD COMMAND or HEALTHCHECK NONE, not ${text}`;
-  const list = listOf(command);
+  if (type.toUpperCase() !== 'CMD' || command.length === 0)
+    return `expected HEALTHCHECK CMD COMMAND or HEALTHCHECK NONE, not ${text}`;
   const settings: Record<string, number> = {};
-  for (const [flag, values] of flags) {
-    const value = values.at(-1) ?? '';
-    if (flag === 'retries' && /^\d+$/.test(value)) settings['Retries'] = Number(value);
-    else if (flag === 'retries') return `expected a number in --retries, not ${value}`;
-    else if (!Object.hasOwn(times, flag)) return `HEALTHCHECK --${flag} is not supported`;
-    else {
+  for (const [flag, name] of Object.entries(times)) {
+    for (const value of valuesOf(instruction, flag)) {
       const time = durationOf(value);
       if (time === null) return `expected a time such as 1m30s in --${flag}, not ${value}`;
-      settings[times[flag as keyof typeof times]] = time;
+      settings[name] = time;
     }
   }
-  return { Test: list === null ? ['CMD-SHELL', command] : ['CMD', ...list], ...settings };
+  for (const value of valuesOf(instruction, 'retries')) {
+    if (!/^\d+$/.test(value)) return `expected a number in --retries, not ${value}`;
+    settings['Retries'] = Number(value);
+  }
+  return { Test: [isList ? 'CMD' : 'CMD-SHELL', ...command], ...settings };
 }
 
 /** Parses a time in the form of Go, such as `1m30s`, into nanoseconds. */
 function durationOf(text: string): number | null {
-  if (!/^(?:\d+(?:\.\d+)?(?:ns|us|µs|ms|s|m|h))+$/.test(text)) return null;
+  if (!/^(?:0?|(?:\d*\.?\d+(?:ns|us|µs|ms|s|m|h))+)$/.test(text)) return null;
   const parts = [...text.matchAll(/([\d.]+)([a-zµ]+)/g)];
   return parts.reduce((sum, [, number, unit = '']) => sum + Number(number) * (nanoseconds[unit] ?? 0), 0);
 }

@@ -5,7 +5,7 @@
  */
 import type { Omissions } from '../../../kubernetes/ports/container-thread.ts';
 import { baseName, folderName } from '../../shell/interpreter/paths.ts';
-import { ignoreRules } from './build-files.ts';
+import { ignoreRules } from './dockerignore.ts';
 
 /** These commands add no file to a project, apart from packages and what they name. */
 const inertCommand =

@@ -38,6 +38,10 @@ export interface ProjectView {
   /** Returns the file of a package's bin, or null. */
   binNamed(name: string): string | null;
   firstLineOf(file: string): string;
+  /** Returns what the Dockerfile does to a file of the project. `mode` is null if it is not known. */
+  imageFileOf(file: string): { readonly mode: number | null; readonly mayBeEdited: boolean };
+  /** Whether the Dockerfile may have added a program to its base image. True without a Dockerfile. */
+  mayInstall(program: string): boolean;
   /** Returns the package.json whose scripts npm runs, and its folder. */
   package(): { readonly folder: string; readonly manifest: PackageManifest } | null;
 }

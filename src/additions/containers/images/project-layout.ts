@@ -7,6 +7,7 @@ import { baseName, folderName, joinPath, partsOf } from '../../shell/interpreter
 import { hasWildcard, matchesPattern } from '../../shell/interpreter/pattern.ts';
 import type { CopyStep } from './build-plan.ts';
 import type { DockerfileImage, DockerfileStage } from './dockerfile-image.ts';
+import { isWithin } from './image-entries.ts';
 
 /** The files of the project. Their paths begin with a slash, which stands for the build context. */
 export interface BuildContext {
@@ -24,6 +25,8 @@ interface Copy {
 export interface ProjectLayout {
   /** Where the container sees the build context. */
   readonly alias: string | null;
+  /** Where the image has it. */
+  readonly root: string;
   readonly workingDirectory: string;
   /** The paths that lead elsewhere. The longest match counts. */
   readonly copies: readonly Copy[];
@@ -77,7 +80,7 @@ export function layoutOf(
   const isKnown = stageCopies.isComplete && unbuilt.length === 0;
   const copied = isKnown ? all.filter(({ isImplied }) => !isImplied).map(({ source }) => source) : ['/'];
   const files = { copies, copied, bringsMore: stageCopies.bringsMore, unbuilt: [...new Set(unbuilt)] };
-  return { alias, workingDirectory: moved(workingDirectory), ...files };
+  return { alias, root, workingDirectory: moved(workingDirectory), ...files };
 }
 
 class StageCopies {
@@ -117,7 +120,6 @@ class StageCopies {
 
   #copiesOf({ from, destination, keepsParents }: CopyStep, pattern: string, isFolder: boolean): readonly Copy[] {
     const stage = from?.type === 'stage' ? this.#stages[from.stage] : null;
-    if (stage === null && from?.type === 'stage') this.isComplete = false;
     this.bringsMore ||= from !== null && !stage;
     if (from !== null && !stage) return [];
     const known = stage ? this.of(stage) : [{ path: '/', source: '/' }];
@@ -156,10 +158,6 @@ class StageCopies {
     ].map((each) => rebased(path, each.path, each.source));
     return sources.findLast((source) => this.#context.typeOf(source) !== null) ?? sources[0] ?? null;
   }
-}
-
-function isWithin(path: string, folder: string): boolean {
-  return folder === '/' || path === folder || path.startsWith(`${folder}/`);
 }
 
 function rebased(path: string, from: string, to: string): string {

@@ -4,126 +4,125 @@
  */
 
 export type Lookup = (name: string) => string | undefined;
-/** Gets what is wrong with a variable. */
-export type Report = (problem: string) => void;
 
-export interface SubstitutionContext {
-  readonly lookup: Lookup;
-  readonly report: Report;
-  /** The sign that protects the next character. */
-  readonly escape: string;
+/** An instruction is invalid or not modelled. Its reader adds the line. */
+export class InstructionError extends Error {}
+
+/** Replaces the variables of a string, and removes its quotes. Without `lookup`, a `$` stands for itself. */
+export function wordOf(text: string, lookup: Lookup | null, escape = '\\'): string {
+  return new WordReader(text, lookup, escape, true).until('', false);
 }
 
-const plain = /^\$([A-Za-z_]\w*|\d+|[@*#?$!-])/;
-const start = /^\$\{([A-Za-z_]\w*|\d+)(\}|:?[-+?]|##?|%%?|\/\/?)/;
+/** Does the same, and splits the result at the spaces that are not protected. */
+export function wordsOf(text: string, lookup: Lookup | null, escape = '\\'): readonly string[] {
+  return new WordReader(text, lookup, escape, true).words();
+}
 
-/** Reads a string part by part. */
-export class WordReader {
+/** Replaces the variables of a here-document, in which quotes have no meaning. */
+export function expanded(text: string, lookup: Lookup): string {
+  return new WordReader(text, lookup, '\\', false).until('', false);
+}
+
+const variableName = /^(?:\p{Nd}+|[@*#?$!-]|[\p{L}\p{Nd}_]*)/u;
+const modifier = /^(?:\}|:?[-+?]|##?|%%?|\/\/?)/;
+
+class WordReader {
   readonly #text: string;
-  readonly #context: SubstitutionContext;
+  readonly #lookup: Lookup | null;
+  readonly #escape: string;
+  readonly #hasQuotes: boolean;
   #at = 0;
 
-  constructor(text: string, context: SubstitutionContext) {
+  constructor(text: string, lookup: Lookup | null, escape: string, hasQuotes: boolean) {
     this.#text = text;
-    this.#context = context;
+    this.#lookup = lookup;
+    this.#escape = escape;
+    this.#hasQuotes = hasQuotes;
   }
 
-  /** The next character. Empty at the end. */
-  get next(): string {
+  words(): readonly string[] {
+    const words = [''];
+    while (this.#next !== '') {
+      const isProtected = ["'", '"', this.#escape].includes(this.#next);
+      const part = this.#part(false);
+      const [first = '', ...rest] = isProtected ? [part] : part.split(/\s/);
+      words.push(`${words.pop()}${first}`, ...rest);
+    }
+    return words.filter((word) => word !== '');
+  }
+
+  /** Returns the text before `end`, and passes it. With `keepsEscapes`, escaped characters stay so, as in a pattern. */
+  until(end: string, keepsEscapes: boolean): string {
+    let result = '';
+    while (this.#next !== end) {
+      if (this.#next === '') throw new InstructionError(`${this.#text} lacks a closing ${end}`);
+      result += this.#part(keepsEscapes);
+    }
+    this.#take();
+    return result;
+  }
+
+  /** Empty at the end. */
+  get #next(): string {
     return this.#text.charAt(this.#at);
   }
 
-  /** Returns the next character as it is. */
-  take(): string {
+  #take(): string {
     this.#at += 1;
     return this.#text.charAt(this.#at - 1);
   }
 
-  /** Returns what the next part stands for. With `keepsEscapes`, escaped characters stay escaped, as in a pattern. */
-  part(keepsEscapes = false): string {
-    const { escape } = this.#context;
-    if (this.next === '$') return this.variable();
-    if (this.next === "'" || this.next === '"') return this.#quoted(keepsEscapes);
-    if (this.next !== escape) return this.take();
-    this.take();
-    return `${keepsEscapes ? escape : ''}${this.take()}`;
+  #match(form: RegExp): string {
+    const [found = ''] = form.exec(this.#text.slice(this.#at)) ?? [];
+    this.#at += found.length;
+    return found;
   }
 
-  /** Returns the value of the variable that begins here. A `$` without a name stands for itself. */
-  variable(): string {
-    const rest = this.#text.slice(this.#at);
-    const { lookup } = this.#context;
-    const [simple, known = ''] = plain.exec(rest) ?? [];
-    if (simple !== undefined) {
-      this.#at += simple.length;
-      return lookup(known) ?? '';
-    }
-    if (!rest.startsWith('${')) return this.take();
-    const [head, name = '', operator = ''] = start.exec(rest) ?? [];
-    this.#at += head?.length ?? 0;
-    if (operator === '}') return lookup(name) ?? '';
-    const value = head === undefined ? null : this.#changed(name, operator);
-    if (value !== null) return value;
-    this.#at = this.#text.length;
-    const form = 'expected a form such as ${NAME}, ${NAME:-other} or ${NAME#start}';
-    this.#context.report(`${rest.split('}')[0]}} is not supported: ${form}`);
-    return '';
+  #part(keepsEscapes: boolean): string {
+    const char = this.#take();
+    if (char === '$') return this.#variable();
+    if (this.#hasQuotes && (char === "'" || char === '"')) return this.#quoted(char, keepsEscapes);
+    if (char !== this.#escape) return char;
+    return `${keepsEscapes ? char : ''}${this.#next === '' ? '' : this.#take()}`;
   }
 
   /** Single quotes protect all characters, double quotes all but variables and escaped signs. */
-  #quoted(keepsEscapes: boolean): string {
-    const { escape } = this.#context;
-    const quote = this.take();
+  #quoted(quote: string, keepsEscapes: boolean): string {
     let result = '';
-    while (this.next !== quote && this.next !== '') {
-      const isEscaped =
-        quote === '"' && this.next === escape && ['"', '$', escape].includes(this.#text.charAt(this.#at + 1));
-      if (isEscaped) result += this.part(keepsEscapes);
-      else result += quote === '"' && this.next === '$' ? this.variable() : this.take();
+    for (let char = this.#take(); char !== quote; char = this.#take()) {
+      if (char === '') throw new InstructionError(`${this.#text} lacks a closing ${quote}`);
+      const isEscape = quote === '"' && char === this.#escape && ['"', '$', char].includes(this.#next);
+      if (isEscape) result += `${keepsEscapes ? char : ''}${this.#take()}`;
+      else result += quote === '"' && char === '$' ? this.#variable() : char;
     }
-    this.take();
     return result;
   }
 
-  /** Returns the text before `end`, and passes it. Null if there is no such end. */
-  #until(end: string, keepsEscapes: boolean): string | null {
-    let result = '';
-    while (this.next !== end) {
-      if (this.next === '') return null;
-      result += this.part(keepsEscapes);
-    }
-    this.take();
-    return result;
+  /** Reads what follows a `$`. Without a name, that stands for itself. */
+  #variable(): string {
+    if (this.#lookup === null) return '$';
+    const start = this.#at - 1;
+    const hasBraces = this.#match(/^\{/) !== '';
+    const name = this.#match(variableName);
+    const value = this.#lookup(name);
+    if (!hasBraces) return name === '' ? '$' : (value ?? '');
+    const operator = name === '' ? '' : this.#match(modifier);
+    if (operator !== '') return operator === '}' ? (value ?? '') : this.#modified(name, value, operator);
+    const form = 'expected a form such as ${NAME}, ${NAME:-other} or ${NAME#start}';
+    throw new InstructionError(`${this.#text.slice(start).replace(/(?<=\}).*/s, '')} is not supported: ${form}`);
   }
 
-  /** Reads the rest of a variable after its operator. Returns null if it has no end. */
-  #changed(name: string, operator: string): string | null {
-    const { lookup, report } = this.#context;
+  #modified(name: string, value: string | undefined, operator: string): string {
     const sign = operator.replace(':', '').charAt(0);
     const isPattern = '#%/'.includes(sign);
-    const word = this.#until(sign === '/' ? '/' : '}', isPattern);
-    const other = sign === '/' ? this.#until('}', false) : '';
-    if (word === null || other === null) return null;
-    const value = lookup(name);
-    if (isPattern) return withoutPattern(value ?? '', operator, word, other);
+    const word = this.until(sign === '/' ? '/' : '}', isPattern);
+    if (isPattern) return withoutPattern(value ?? '', operator, word, sign === '/' ? this.until('}', true) : '');
     const isSet = value !== undefined && (value !== '' || !operator.startsWith(':'));
     if (sign === '+') return isSet ? word : '';
     if (isSet) return value;
     if (sign === '-') return word;
-    report(`${name}: ${word === '' ? 'it needs a value: set it with ARG, ENV or --build-arg' : word}`);
-    return '';
+    throw new InstructionError(`${name}: ${word || 'it needs a value: set it with ARG, ENV or --build-arg'}`);
   }
-}
-
-/** Replaces the variables of a string, and changes nothing else. */
-export function expanded(text: string, lookup: Lookup, report: Report): string {
-  const reader = new WordReader(text, { lookup, report, escape: '\\' });
-  let result = '';
-  while (reader.next !== '') {
-    const char = reader.next === '$' ? reader.variable() : reader.take();
-    result += char === '\\' && reader.next === '$' ? reader.take() : char;
-  }
-  return result;
 }
 
 /** Removes the shortest or longest match at the start or the end, or replaces the first match or all. */
@@ -131,26 +130,34 @@ function withoutPattern(value: string, operator: string, glob: string, other: st
   const longest = patternOf(glob, '.*');
   switch (operator) {
     case '#':
-      return value.replace(new RegExp(`^${patternOf(glob, '.*?')}`, 's'), '');
+      return value.replace(new RegExp(`^${patternOf(glob, '.*?')}`, 'su'), '');
     case '##':
-      return value.replace(new RegExp(`^${longest}`, 's'), '');
+      return value.replace(new RegExp(`^${longest}`, 'su'), '');
     // The longer the text before a match, the shorter is the match.
     case '%':
-      return new RegExp(`^(.*)${longest}$`, 's').exec(value)?.[1] ?? value;
+      return new RegExp(`^(.*)${longest}$`, 'su').exec(value)?.[1] ?? value;
     case '%%':
-      return new RegExp(`^(.*?)${longest}$`, 's').exec(value)?.[1] ?? value;
+      return new RegExp(`^(.*?)${longest}$`, 'su').exec(value)?.[1] ?? value;
+    case '/':
+      return value.replace(new RegExp(longest, 'su'), () => other);
     default: {
-      const pattern = new RegExp(longest, operator === '//' ? 'gs' : 's');
-      return value.replace(pattern, (found) => (found === '' ? '' : other));
+      // Go skips an empty match that directly follows another match.
+      let end = -1;
+      return value.replace(new RegExp(longest, 'gsu'), (found, at: number) => {
+        const isSkipped = found === '' && at === end;
+        end = at + found.length;
+        return isSkipped ? '' : other;
+      });
     }
   }
 }
 
-/** `*` stands for any text, `?` for any character, and a backslash protects the next character. */
+/** `*` stands for any text, `?` for any character, and a backslash protects these signs. */
 function patternOf(glob: string, anyText: string): string {
-  return glob.replaceAll(/\\(.)|[\s\S]/g, (sign: string, escaped?: string) => {
-    if (escaped === undefined && sign === '*') return anyText;
-    if (escaped === undefined && sign === '?') return '.';
-    return (escaped ?? sign).replace(/[.*+?^${}()|[\]\\/-]/, '\\$&');
+  return glob.replaceAll(/\\([*?\\}/])|./gsu, (sign: string, escaped?: string) => {
+    if (sign === '\\') throw new InstructionError(`in the pattern ${glob}, a backslash can only precede * ? } / or \\`);
+    if (sign === '*') return anyText;
+    if (sign === '?') return '.';
+    return (escaped ?? sign).replace(/[.*+?^${}()|[\]\\]/, '\\$&');
   });
 }

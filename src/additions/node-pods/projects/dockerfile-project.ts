@@ -7,14 +7,20 @@ import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'n
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { utf8Text } from '../../../base/bytes.ts';
 import type { ContainerProject, Omissions } from '../../../kubernetes/ports/container-thread.ts';
+import type { ImageFacts } from '../../../kubernetes/ports/image-facts.ts';
 import { foldersAround, isWithin, packageFolderOf } from '../../../platform/nodejs/project-paths.ts';
-import { type DockerfileImage, defaultDockerfile, readDockerfile } from '../../containers/images/dockerfile-image.ts';
+import {
+  type DockerfileImage,
+  defaultDockerfile,
+  hasUnknownParts,
+  readDockerfile,
+} from '../../containers/images/dockerfile-image.ts';
 import type { ImageConfig } from '../../containers/images/manifest.ts';
 import { canBuild, namesIn } from '../../containers/images/omitted-files.ts';
 import { type BuildContext, layoutOf, type ProjectLayout } from '../../containers/images/project-layout.ts';
 import { imagePath } from '../../containers/programs/environment.ts';
 import { isFreeFor } from './project-place.ts';
-import { readIfFile } from './project-view.ts';
+import { manifestIn, readIfFile } from './project-view.ts';
 
 export interface OpenProject {
   readonly project: ContainerProject;
@@ -24,6 +30,7 @@ export interface OpenProject {
 
 /** Where the project is shown if it cannot be where the image has it. */
 const spareAliases = ['/app', '/srv/app'];
+const fileTool = /\b(?:ch(?:mod|own|grp)|dos2unix)\b/;
 const archive = /\.(?:tar|tgz)\b/;
 
 /** Returns whether the value of the option `images` is a folder or a Dockerfile, and not a module. */
@@ -34,7 +41,9 @@ export function isBuildable(path: string): boolean {
 }
 
 export function dockerfileIn(folder: string): string | undefined {
-  return ['Dockerfile', 'Containerfile'].map((name) => join(folder, name)).find((path) => existsSync(path));
+  return ['Dockerfile', 'dockerfile', 'Containerfile']
+    .map((name) => join(folder, name))
+    .find((path) => existsSync(path));
 }
 
 /** `asked` is the `workingDir` of the container. Throws an error with a message for users. */
@@ -42,9 +51,17 @@ export function openDockerfileProject(mapped: string, asked: string, mounts: rea
   const path = realpathSync(mapped);
   const isFolder = statSync(path).isDirectory();
   const file = isFolder ? dockerfileIn(path) : path;
-  const image = readDockerfile(file === undefined ? defaultDockerfile : utf8Text(readFileSync(file)), imagePath);
-  if (image.type === 'invalid') throw new Error(`${file}, ${image.message}`);
   const own = isFolder ? path : dirname(path);
+  const scripts = [own, packageFolderOf(own) ?? own].flatMap((each) =>
+    Object.values(manifestIn(each, readIfFile)?.scripts ?? {}),
+  );
+  const request = {
+    path: imagePath,
+    target: null,
+    scriptsChangeFiles: scripts.some((each) => fileTool.test(String(each))),
+  };
+  const image = readDockerfile(file === undefined ? defaultDockerfile : utf8Text(readFileSync(file)), request);
+  if (image.type === 'invalid') throw new Error(`${file}, ${image.message}`);
   const folder = outerContextOf(image, own) ?? (isFolder ? own : (packageFolderOf(own) ?? own));
   const isFree = isFreeFor(folder, mounts);
   const aliasFor = (wanted: string): string | null =>
@@ -58,11 +75,20 @@ export function openDockerfileProject(mapped: string, asked: string, mounts: rea
     .filter((copy) => isFree(copy.path))
     .toReversed();
   const alias = layout.alias === null ? null : resolve(layout.alias);
-  const omitted = file === undefined ? {} : { omissions: omissionsOf(image, file, folder, layout) };
+  const omitted =
+    file === undefined
+      ? {}
+      : { omissions: omissionsOf(image, file, folder, layout), facts: factsOf(image, file, layout) };
   const workingDirectory = resolve(layout.workingDirectory);
   const place = { folder, alias, copies, workingDirectory, ...omitted };
   const unbuilt = layout.unbuilt.map((source) => source.slice(1));
   return { config, project: { place, main: null, mounts, unbuilt, lacks, dialect } };
+}
+
+function factsOf(image: DockerfileImage, file: string, { root }: ProjectLayout): ImageFacts {
+  const { target, accounts, named } = image;
+  const stages = image.stages.map((stage) => stage?.changes ?? []);
+  return { file, stages, target, root, accounts, programs: hasUnknownParts(image) ? null : named };
 }
 
 /** As in Docker, rules beside the Dockerfile take precedence. */
@@ -76,7 +102,7 @@ function omissionsOf(image: DockerfileImage, file: string, folder: string, layou
     copied: layout.copied,
     named: namesIn(runs),
     lastStageBuilds: layout.bringsMore || canBuild(image.runs, manifests) || unpacks(image.steps),
-    someStageBuilds: canBuild(runs, manifests) || image.stages.some((stage) => !stage || unpacks(stage.steps)),
+    someStageBuilds: canBuild(runs, manifests) || image.stages.some((stage) => stage !== null && unpacks(stage.steps)),
   };
 }
 

@@ -16,6 +16,7 @@ import {
   withoutAlias,
 } from '../../../platform/nodejs/project-paths.ts';
 import type { PackageManifest, ProjectView } from '../../containers/images/project-launch.ts';
+import { imageFilesOf } from './image-files.ts';
 import { isOmitted } from './omitted-paths.ts';
 
 /** Returns the content of a file of the container, or null if there is none. */
@@ -66,7 +67,26 @@ export function viewOf(project: ContainerProject, directory: string, read: ReadF
     },
     binNamed: (name) => binNamed(name, inProject(dirname(pathOf('package.json'))), main),
     firstLineOf: (file) => (read(file) ?? readIfFile(file))?.split('\n', 1)[0] ?? '',
+    imageFileOf: (file) => imageFileOf(place, pathOf(file)),
+    mayInstall(program) {
+      const words = place.facts?.programs ?? null;
+      const hasCorepack = /^(?:pnp[mx]|yarn)$/.test(program) && words?.includes('corepack') === true;
+      return words === null || hasCorepack || words.some((word) => word === program || word.startsWith(`${program}-`));
+    },
     package: packageAround,
+  };
+}
+
+/** A file that is copied to several places has a known mode only if they agree. */
+function imageFileOf(place: ProjectPlace, path: string): ReturnType<ProjectView['imageFileOf']> {
+  const files = imageFilesOf(place);
+  const entries = files?.imagePathsOf(path).flatMap((each) => files.entryAt(each) ?? []) ?? [];
+  const isKnown =
+    entries.length > 0 && entries.every((each) => each.origin !== 'build' && each.doubtedAt === undefined);
+  const [mode = null, ...others] = new Set(entries.map((each) => each.mode));
+  return {
+    mode: isKnown && others.length === 0 ? mode : null,
+    mayBeEdited: !isKnown || entries.some((each) => each.editedAt !== undefined || each.hasNewLineEnds === true),
   };
 }
 

@@ -1,6 +1,6 @@
 /** Dockerfiles: what becomes of an image's settings and files, and what is said about instructions that cannot be used. */
 import { describe, expect, test } from 'vitest';
-import { findSources, ignoreRules, placeFiles } from '../../../../src/additions/containers/images/build-files.ts';
+import { findSources, placeFiles } from '../../../../src/additions/containers/images/build-files.ts';
 import {
   type CopyStep,
   planStage,
@@ -9,6 +9,7 @@ import {
 } from '../../../../src/additions/containers/images/build-plan.ts';
 import { type BuildStages, stagesOf, targetStage } from '../../../../src/additions/containers/images/build-stages.ts';
 import { parseDockerfile } from '../../../../src/additions/containers/images/dockerfile.ts';
+import { ignoreRules } from '../../../../src/additions/containers/images/dockerignore.ts';
 import { FileTree, type TreeFile } from '../../../../src/additions/containers/images/file-tree.ts';
 import { removedPaths, whiteoutOf } from '../../../../src/additions/containers/images/layer-changes.ts';
 import type { ImageConfig, InvalidInput } from '../../../../src/additions/containers/images/manifest.ts';
@@ -117,7 +118,7 @@ test.each([
   ['${NONE:-"a b"}', 'a b'],
   ["${NONE-'}'}", '}'],
   ['${NONE:-a\\}b}', 'a}b'],
-  ['"${V//\\./_}"', 'v1_2_3'],
+  ['"${V//./_}"', 'v1_2_3'],
   ['${V//*/x}', 'x'],
   ['${V/"v"/w}', 'w1.2.3'],
   ['"a\\nb\\"c"', 'a\\nb"c'],
@@ -208,6 +209,9 @@ describe('RUN', () => {
     ['RUN <<-"E"\n\techo $A\n\tE', ['/bin/sh', '-c', 'echo $A\n']],
     ['RUN cat <<A > /a && cat <<B\n1\nA\n2\nB', ['/bin/sh', '-c', 'cat <<A > /a && cat <<B\n1\nA\n2\nB']],
     ['RUN <<EOF\n#!/usr/bin/env python3\nprint(1)\nEOF', ['/usr/bin/env', 'python3', '/dev/pipes/EOF']],
+    ["RUN cat << 'A-B' > /a\n1\nA-B", ['/bin/sh', '-c', "cat << 'A-B' > /a\n1\nA-B"]],
+    ['RUN echo "see <<A"', ['/bin/sh', '-c', 'echo "see <<A"']],
+    ['RUN ls \\', ['/bin/sh', '-c', 'ls']],
     ['RUN echo $((1 << 2))', ['/bin/sh', '-c', 'echo $((1 << 2))']],
   ])('%j', (text, argv) => {
     expect(runOf(`FROM a\n${text}`)).toMatchObject({ argv });
@@ -233,16 +237,31 @@ test('the line continuation character can be changed', () => {
 
 describe('errors have their line number', () => {
   test.each([
-    ['FROM a\nONBUILD COPY . .', 'line 2: ONBUILD is not supported'],
+    ['FROM a\nONBUILD FROM b', 'line 2: FROM cannot follow ONBUILD'],
+    ['FROM a\nONBUILD COPY --all a b\nFROM 0\nWORKDRI /a', 'line 4: WORKDRI is no instruction: correct its spelling'],
+    [
+      'FROM a AS b\nONBUILD COPY --all a b\nFROM b',
+      'line 2: COPY --all is not supported: remove it, or use one of --chown',
+    ],
+    ['FROM a\nCOPY --chown node a b', 'line 2: COPY --chown needs a value'],
+    ['FROM a\nCOPY --link --link a b', 'line 2: COPY --link is given twice'],
+    ['FROM a\nCOPY --from=$B a b', 'line 2: --from=$B cannot have a variable'],
+    ['FROM a\nCOPY --from=b a b\nFROM c AS b', 'line 2: --from names a stage that is not complete yet'],
+    ['FROM a\nENV A="b', 'line 2: "b lacks a closing "'],
+    ['FROM a\nENV A=${B#\\.}', 'line 2: in the pattern \\., a backslash can only precede'],
+    ['FROM a\nCMD ["sleep", 5]', 'line 2: expected only strings'],
+    ['FROM a\nEXPOSE 80 # web', 'line 2: expected a port such as 80 or 53/udp in EXPOSE, not #'],
+    ['FROM a AS 1st', 'line 1: 1st is no name for a stage'],
+    ['# syntax=acme/frontend\nFROM a', 'line 1: the syntax acme/frontend is not supported'],
     ['FROM a\nCOPY --exclude=a a b', 'line 2: COPY --exclude is not supported'],
     ['FROM a\nENV A=${B^^}', 'line 2: ${B^^} is not supported: expected a form such as ${NAME}'],
     ['FROM a\nENV A=${B:?say which}', 'line 2: B: say which'],
     ['FROM a\nCOPY --chown=${B?} a b', 'line 2: B: it needs a value'],
     ['ARG B=\nFROM ${B:?}', 'line 2: B: it needs a value'],
     ['FROM a\nADD --from=b a b', 'line 2: ADD --from is not supported'],
-    ['FROM a\nCOPY --chmod=u+x a b', 'line 2: expected an octal number in --chmod'],
+    ['FROM a\nCOPY --chmod=799 a b', 'line 2: expected a mode such as 755 or u+x in --chmod'],
     ['FROM a\nCOPY a', 'line 2: expected COPY SOURCE... DESTINATION'],
-    ['FROM a\nADD https://example.com/a /a', 'line 2: ADD of addresses is not supported'],
+    ['FROM a\nCOPY https://example.com/a /a', 'line 2: COPY cannot download'],
     ['FROM a\nCOPY <<EOF /a\nhello', 'line 2: the here-document EOF has no end'],
     ['FROM a\nENV A=1 B', 'line 2: expected NAME=VALUE, not B'],
     ['FROM a\nSHELL bash', 'line 2: expected SHELL ["PROGRAM", "ARGUMENT"], not bash'],
@@ -250,8 +269,7 @@ describe('errors have their line number', () => {
     ['FROM a\nRUN --network=mine ls', 'line 2: expected host or none in --network, not mine'],
     ['FROM a\nHEALTHCHECK --interval=5 CMD ls', 'line 2: expected a time such as 1m30s in --interval, not 5'],
     ['FROM a\nHEALTHCHECK ls', 'line 2: expected HEALTHCHECK CMD COMMAND'],
-    ['FROM a\nCMD', 'line 2: CMD needs an argument'],
-    ['FROM a\nCMD ls \\', 'line 2: the instruction is continued'],
+    ['FROM a\nUSER', 'line 2: USER needs an argument'],
     ['', 'the Dockerfile has no FROM'],
     ['COPY a b\nFROM a', 'line 1: COPY comes before FROM'],
     [

@@ -17,6 +17,8 @@ const view: ProjectView = {
   main: '/p/main.js',
   unbuilt: [],
   lacks: [],
+  imageFileOf: () => ({ mode: null, mayBeEdited: true }),
+  mayInstall: () => true,
   hasShell: true,
   readsArguments: () => false,
   moduleInProject: (path) => (path === 'server.js' ? '/p/server.js' : null),

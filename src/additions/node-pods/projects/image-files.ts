@@ -1,0 +1,97 @@
+/**
+ * Connects the files of a project on this machine with what its Dockerfile states about them: their paths in the image,
+ * their owners and modes, and the files and folders that only the Dockerfile has.
+ */
+import fs from 'node:fs';
+import { dirname, join, relative, resolve } from 'node:path';
+import type { ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
+import type { ImageFacts } from '../../../kubernetes/ports/image-facts.ts';
+import { asShellPath, isWithin, withoutAlias } from '../../../platform/nodejs/project-paths.ts';
+import { permissionsOf } from '../../../platform/system/files.ts';
+import { ignoreRules } from '../../containers/images/dockerignore.ts';
+import { ImageEntries, type ImageEntry, type Presence } from '../../containers/images/image-entries.ts';
+import { systemFolders } from '../../containers/images/project-layout.ts';
+import { joinPath } from '../../shell/interpreter/paths.ts';
+
+/** A path that an instruction names. */
+export interface NamedFile extends ImageEntry {
+  readonly imagePath: string;
+  /** As the container sees it, without the alias. */
+  readonly path: string;
+}
+
+/** The original functions are saved, because the patched `node:fs` of a pod calls this file. */
+const { existsSync, statSync } = fs;
+const known = new WeakMap<ImageFacts, ImageFiles>();
+
+/** Returns null without a Dockerfile. */
+export function imageFilesOf(place: ProjectPlace): ImageFiles | null {
+  const { facts } = place;
+  if (facts === undefined) return null;
+  const files = known.get(facts) ?? new ImageFiles(place, facts);
+  known.set(facts, files);
+  return files;
+}
+
+export class ImageFiles {
+  readonly facts: ImageFacts;
+  readonly named: readonly NamedFile[];
+  readonly #place: ProjectPlace;
+  readonly #entries: ImageEntries;
+
+  constructor(place: ProjectPlace, facts: ImageFacts) {
+    const { isIgnored, hasExceptions } = ignoreRules(place.omissions?.dockerignore ?? '');
+    this.facts = facts;
+    this.#place = place;
+    this.#entries = new ImageEntries(facts, (source) => {
+      const path = join(place.folder, source);
+      const stats = existsSync(path) ? statSync(path) : null;
+      const isFolder = stats?.isDirectory() === true;
+      const isLeftOut = source !== '/' && isIgnored(source.slice(1));
+      if (stats === null || (isLeftOut && !(isFolder && hasExceptions))) return null;
+      // Git keeps only the execute bit, so the others differ between checkouts.
+      return { isFolder, mode: isFolder || (permissionsOf(stats) & 0o100) !== 0 ? 0o755 : 0o644 };
+    });
+    this.named = this.#entries.namedPaths().flatMap((imagePath) => {
+      const entry = this.entryAt(imagePath);
+      return entry === null ? [] : { imagePath, path: this.#ownPathOf(imagePath), ...entry };
+    });
+  }
+
+  /** Returns the content of a file that the Dockerfile writes, by its path without the alias. */
+  textAt(path: string): string | undefined {
+    return this.named.find((file) => file.path === path && file.text !== undefined)?.text;
+  }
+
+  entryAt(imagePath: string): ImageEntry | null {
+    const path = this.#ownPathOf(imagePath);
+    const isThere = isWithin(path, this.#place.folder) && existsSync(path);
+    const presence: Presence = isThere ? (statSync(path).isDirectory() ? 'folder' : 'file') : null;
+    return this.#entries.find(imagePath, presence);
+  }
+
+  /** Returns where the image has a path of the container. A file of the project can be copied to several places. */
+  imagePathsOf(given: string): readonly string[] {
+    const { folder, alias, copies = [] } = this.#place;
+    const path = withoutAlias(resolve(given), this.#place);
+    const fromRoot = joinPath(this.facts.root, asShellPath(relative(folder, path)));
+    // A module finds its neighbours from `__dirname`, which is a path of the machine.
+    const isBeside = isWithin(path, dirname(folder)) && !systemFolders.test(asShellPath(dirname(folder)));
+    if (!isWithin(path, folder)) return isBeside ? [asShellPath(path), fromRoot] : [asShellPath(path)];
+    const copied = copies
+      .filter(({ source }) => isWithin(path, source))
+      .map((copy) => copy.path + path.slice(copy.source.length))
+      .map((each) => (alias !== null && isWithin(each, alias) ? join(this.facts.root, relative(alias, each)) : each));
+    return [...new Set([...copied.map(asShellPath), fromRoot])].filter((each) => this.#ownPathOf(each) === path);
+  }
+
+  #ownPathOf(imagePath: string): string {
+    const { folder, alias, copies = [] } = this.#place;
+    const path = resolve(imagePath);
+    const root = resolve(this.facts.root);
+    const isOfSystem = this.facts.root === '/' && systemFolders.test(`/${imagePath.split('/')[1]}`);
+    if (copies.some((copy) => isWithin(path, copy.path)) || !isWithin(path, root) || isOfSystem)
+      return withoutAlias(path, this.#place);
+    return withoutAlias(join(alias ?? folder, relative(root, path)), this.#place);
+  }
+}

@@ -1,0 +1,65 @@
+/**
+ * What a Dockerfile states about the accounts, owners, modes and programs of its image. The runtime `worker` builds no
+ * image, so it replays these changes for a path when it needs to know. They are plain data, because threads get them.
+ */
+
+export interface FileOwner {
+  readonly uid: number;
+  readonly gid: number;
+}
+
+/** The lines of `/etc/passwd` and `/etc/group`. */
+export interface Accounts {
+  readonly users: readonly (FileOwner & { readonly name: string; readonly home: string })[];
+  readonly groups: readonly { readonly name: string; readonly gid: number; readonly members: readonly string[] }[];
+}
+
+/** Paths are absolute, and can have wildcards. A `mode` is an argument of `chmod`. */
+export type FileEffect =
+  /** Creates a folder and those around it, unless they exist. */
+  | { readonly type: 'folder'; readonly path: string; readonly owner: FileOwner }
+  | CopyEffect
+  /** Creates a file or replaces its content, which is null if it is not known. */
+  | { readonly type: 'write'; readonly path: string; readonly owner: FileOwner; readonly text: string | null }
+  | { readonly type: 'append'; readonly path: string; readonly owner: FileOwner; readonly text: string | null }
+  /** May put a file or a folder there, as `cp`, `mv` and `ln` do. */
+  | { readonly type: 'place'; readonly path: string; readonly owner: FileOwner }
+  /** Removes carriage returns, as `dos2unix` does. */
+  | { readonly type: 'lineEnds'; readonly path: string }
+  | { readonly type: 'owner'; readonly path: string; readonly isRecursive: boolean; readonly owner: Partial<FileOwner> }
+  | { readonly type: 'mode'; readonly path: string; readonly isRecursive: boolean; readonly mode: string }
+  | { readonly type: 'remove'; readonly path: string }
+  /** May create any files below the path, and leaves the existing ones alone. */
+  | { readonly type: 'build'; readonly path: string; readonly owner: FileOwner }
+  /** May do anything below the path that this user is allowed to do. */
+  | { readonly type: 'unknown'; readonly path: string; readonly owner: FileOwner };
+
+export interface CopyEffect {
+  readonly type: 'copy';
+  /** The number of a stage, or null for the build context. */
+  readonly from: number | null;
+  readonly source: string;
+  /** Ends with a slash if it must be a folder. */
+  readonly path: string;
+  /** Null keeps the owner in a stage, and is root otherwise. */
+  readonly owner: FileOwner | null;
+  readonly mode: string | null;
+  readonly keepsParents: boolean;
+}
+
+/** `line` is that of the instruction, or 0 for the base image. */
+export type FileChange = FileEffect & { readonly line: number };
+
+export interface ImageFacts {
+  /** The Dockerfile, as messages name it. */
+  readonly file: string;
+  /** The changes of each stage, after those of its bases. */
+  readonly stages: readonly (readonly FileChange[])[];
+  /** The number of the stage that is the image. */
+  readonly target: number;
+  /** Where the image has the build context. The container can see it elsewhere. */
+  readonly root: string;
+  readonly accounts: Accounts;
+  /** The words of its RUN, COPY and ADD instructions. Null if it can have programs that these do not name. */
+  readonly programs: readonly string[] | null;
+}
