@@ -191,8 +191,8 @@ describe('RUN', () => {
       argv: ['/bin/sh', '-c', 'make $MODE'],
       env: [
         { name: 'http_proxy', value: 'proxy' },
-        { name: 'LEVEL', value: '1' },
         { name: 'PATH', value: '/bin' },
+        { name: 'LEVEL', value: '1' },
         { name: 'MODE', value: 'x' },
       ],
       user: 'web',
@@ -255,7 +255,7 @@ describe('errors have their line number', () => {
     ['# syntax=acme/frontend\nFROM a', 'line 1: the syntax acme/frontend is not supported'],
     ['FROM a\nCOPY --exclude=a a b', 'line 2: COPY --exclude is not supported'],
     ['FROM a\nENV A=${B^^}', 'line 2: ${B^^} is not supported: expected a form such as ${NAME}'],
-    ['FROM a\nENV A=${B:?say which}', 'line 2: B: say which'],
+    ['FROM a\nENV A="${B:?say which}"', 'line 2: B: say which'],
     ['FROM a\nCOPY --chown=${B?} a b', 'line 2: B: it needs a value'],
     ['ARG B=\nFROM ${B:?}', 'line 2: B: it needs a value'],
     ['FROM a\nADD --from=b a b', 'line 2: ADD --from is not supported'],
