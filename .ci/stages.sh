@@ -5,11 +5,11 @@ commit_stages=(check package platform clusters judges search)
 stages=(
   "${commit_stages[@]}"
   cores simulated:{1..3}/3 threads:{1..4}/4 external:{1..3}/3 browser differential manual:{1..2}/2
-  postgres isolation redis redissuite nodejs published versions:{1..2}/2 variants layouts:{1..4}/4 imitations
+  postgres isolation redis redissuite nodejs buildkit published versions:{1..2}/2 variants layouts:{1..4}/4 imitations
   files soak properties scenarios workloads cluster fuzz score mutants counts bugs:{1..12}/12
 )
 # These read no Markdown, so a change of the manual does not outdate their results.
-code_stages=(search differential isolation redissuite nodejs soak scenarios workloads cluster fuzz score mutants counts bugs)
+code_stages=(search differential isolation redissuite nodejs buildkit soak scenarios workloads cluster fuzz score mutants counts bugs)
 
 cpus=.ci/imitations/cpus
 quick=(! -name '*.slow.test.ts')
@@ -112,7 +112,7 @@ stage_external() {
   use_node 24
   export SECOND_RUNS=yes REDIS_SENTINEL=yes
   tests test/external ! -path '*/browser/*' ! -path '*/nodejs/*' ! -path '*/postgres/*' ! -path '*/redis/*' \
-    ! -name 'published.*'
+    ! -path '*/buildkit/*' ! -name 'published.*'
 }
 
 stage_browser() {
@@ -160,6 +160,13 @@ stage_nodejs() {
   need_copy NODE_TESTS 'the tests of Node.js'
   use_node 24
   tests test/external/nodejs
+}
+
+stage_buildkit() {
+  need_copy BUILDKIT 'moby/buildkit'
+  need_copy PATTERNMATCHER 'moby/patternmatcher'
+  use_node 24
+  tests test/external/buildkit
 }
 
 stage_published() {

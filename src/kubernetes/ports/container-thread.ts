@@ -4,9 +4,9 @@
  * option `images` maps to a file or a folder of the user.
  */
 
-import type { ImageFacts } from './image-facts.ts';
+import type { ImageFacts, PodUser } from './image-facts.ts';
 import type { PodFaults, PodLocation } from './pod-faults.ts';
-import type { NameServerAddress, ProgramUser, Uncaught } from './programs-port.ts';
+import type { NameServerAddress, Uncaught } from './programs-port.ts';
 import type { RouteChanges, SocketAddress } from './routes.ts';
 
 /** A module of `--require` or `--import`. */
@@ -74,6 +74,8 @@ export interface ChildRequest {
   readonly env: Readonly<Record<string, string>>;
   readonly workingDirectory: string;
   readonly pid: number;
+  /** Absent for the user of the container. */
+  readonly user?: PodUser | undefined;
   /** PID 1 of its own namespace ignores a signal for which it has no handler. */
   readonly isInit: boolean;
   /** The stream of the container to which each of its own leads. With null, the shell takes the output. */
@@ -159,7 +161,7 @@ export interface ContainerStartup {
   readonly argv: readonly string[];
   readonly workingDirectory: string;
   readonly hostname: string;
-  readonly user: ProgramUser;
+  readonly user: PodUser;
   /** The address at which other pods reach the container. */
   readonly address: string;
   /** False for a pod with `hostNetwork`, whose `address` is that of its node. */

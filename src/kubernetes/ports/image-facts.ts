@@ -2,6 +2,7 @@
  * What a Dockerfile states about the accounts, owners, modes and programs of its image. The runtime `worker` builds no
  * image, so it replays these changes for a path when it needs to know. They are plain data, because threads get them.
  */
+import type { ProgramUser } from './programs-port.ts';
 
 export interface FileOwner {
   readonly uid: number;
@@ -12,6 +13,16 @@ export interface FileOwner {
 export interface Accounts {
   readonly users: readonly (FileOwner & { readonly name: string; readonly home: string })[];
   readonly groups: readonly { readonly name: string; readonly gid: number; readonly members: readonly string[] }[];
+  /** False if the image can have further ones. */
+  readonly isComplete: boolean;
+}
+
+/** The user of a process in a container. */
+export interface PodUser extends ProgramUser {
+  /** Absent without a Dockerfile. */
+  readonly accounts?: Accounts;
+  /** The paths whose owner or mode root has changed before it has become this user. */
+  readonly prepared?: readonly string[];
 }
 
 /** Paths are absolute, and can have wildcards. A `mode` is an argument of `chmod`. */
@@ -59,7 +70,21 @@ export interface ImageFacts {
   readonly target: number;
   /** Where the image has the build context. The container can see it elsewhere. */
   readonly root: string;
+  readonly hasUnknownBase: boolean;
   readonly accounts: Accounts;
   /** The words of its RUN, COPY and ADD instructions. Null if it can have programs that these do not name. */
   readonly programs: readonly string[] | null;
+}
+
+const nonRootStart = 'container has runAsNonRoot and image';
+
+/** Checks the USER of an image. Models kubernetes pkg/kubelet/kuberuntime verifyRunAsNonRoot. */
+export function nonRootProblem(imageUser: string): string | null {
+  const [name = ''] = imageUser.split(':');
+  if (/^0*$/.test(name)) return `${nonRootStart} will run as root`;
+  return /^\d+$/.test(name) ? null : `${nonRootStart} has non-numeric user (${name}), cannot verify user is non-root`;
+}
+
+export function isNonRootProblem(message: string): boolean {
+  return message.startsWith(nonRootStart);
 }

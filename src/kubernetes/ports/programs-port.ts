@@ -148,6 +148,8 @@ interface SharedSpec {
   /** The file in the container whose content `exited` returns. Empty for none. */
   readonly messagePath: string;
   readonly user: ProgramUser;
+  /** What the security context sets, which takes precedence over the user of an image. Absent for nothing. */
+  readonly privileges?: ContainerPrivileges;
   /** A worker can then write only to its volumes, below /dev and to `messagePath`. */
   readonly isRootReadOnly: boolean;
   /** The PID namespace is that of the pod or the node, so the program is not PID 1. */
@@ -272,6 +274,8 @@ export type ProgramsCommand =
       readonly files: readonly ContainerFile[];
       /** It is created if it does not exist. */
       readonly workingDirectory?: string;
+      /** The name of the image, if its user must not be root. */
+      readonly nonRootImage?: string;
     }
   | { readonly type: 'removeFolder'; readonly id: number; readonly container: string }
   | { readonly type: 'start'; readonly program: number; readonly spec: ProgramSpec }

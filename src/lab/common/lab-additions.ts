@@ -4,6 +4,7 @@
  */
 
 import { ExtensionPoint } from '../../base/extension-point.ts';
+import type { ContainerPrivileges } from '../../kubernetes/ports/programs-port.ts';
 import type { ClientSockets } from '../../kubernetes/ports/simulated-pods.ts';
 import type { SimulatedNetwork } from '../../platform/nodejs/scopes/scope.ts';
 import type { Doubt } from '../stress/core/evidence/rule.ts';
@@ -28,6 +29,7 @@ export interface CheckedContainer {
   readonly workingDirectory: string;
   readonly hostname: string;
   readonly image: string;
+  readonly privileges: ContainerPrivileges;
   /** The paths of its volumes. */
   readonly mounts: readonly string[];
   /** The files of ConfigMaps in these, by their paths. Any other file of a volume is taken to be empty. */

@@ -2,11 +2,13 @@
  * Checks the manifests and images of a stress test for everything that keeps its pods from starting, such as a missing
  * Secret, so that the verdict can list all these obstacles at once.
  */
+
 import type { Cluster } from '../../cluster/cluster.ts';
 import { hasFakeContainers } from '../../cluster/options/default-parts.ts';
 import { nameOf, namespaceOf } from '../../kubernetes/api/object-meta.ts';
 import { containersOf } from '../../kubernetes/kinds/pod/references.ts';
 import type { Container, Pod } from '../../kubernetes/kinds/pod/types.ts';
+import { privilegesOf } from '../../node/kubelet/container/security.ts';
 import { unscoped } from '../../platform/nodejs/scopes/scope.ts';
 import { attempt } from '../common/attempt.ts';
 import { labAdditions } from '../common/lab-additions.ts';
@@ -79,6 +81,7 @@ function surveyContainer({ inspection }: Cluster, group: PodGroup, container: Co
     args: args.map(expand),
     workingDirectory: workingDir,
     hostname: name,
+    privileges: privilegesOf(container, { spec: group.spec } as Pod),
     mounts: volumeMounts.map(({ mountPath }) => mountPath),
     files: mountedFiles(container, group, lookup),
     execs: notSimulated.exec?.includes(name) ? [] : execsOf(container),

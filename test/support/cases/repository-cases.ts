@@ -5,21 +5,11 @@ import { expect } from 'vitest';
 import { Cluster, type ClusterOptions } from '../../../src/index.ts';
 import { type Files, temporaryProject } from '../../platform/io/user-modules/projects.ts';
 import { podLog } from '../pod-log.ts';
-
-interface RepositoryCase {
-  readonly files: Files;
-  /** What the image is mapped to. Default: the folder. */
-  readonly mapped?: string;
-  readonly container?: object;
-  readonly log: string | RegExp;
-  readonly exitCode?: number;
-}
+import { docker, dockerfileCases, type RepositoryCase } from './dockerfile-cases.ts';
 
 const show =
   "console.log(require('node:path').basename(__filename), process.cwd(), ...process.argv.slice(2), process.env.MODE ?? '-');";
 const reads = (path: string): string => `console.log(require('node:fs').readFileSync('${path}', 'utf8').trim());`;
-const docker = (...lines: readonly string[]): string =>
-  ['FROM node:24', 'WORKDIR /app', 'COPY . .', ...lines].join('\n');
 const scripts = (all: object): string => JSON.stringify({ name: 'shop', version: '1.2.3', scripts: all });
 const bin = {
   'node_modules/tool/package.json': '{ "name": "tool", "bin": "cli.js" }',
@@ -245,7 +235,7 @@ const repositoryCases: Readonly<Record<string, RepositoryCase>> = {
 
 /** Runs all cases in one cluster. */
 export async function checkRepositories(mode: ClusterOptions): Promise<void> {
-  const cases = Object.entries(repositoryCases).map(([title, each], index) => ({
+  const cases = Object.entries({ ...repositoryCases, ...dockerfileCases }).map(([title, each], index) => ({
     ...each,
     title,
     name: `case-${index}`,
@@ -253,8 +243,8 @@ export async function checkRepositories(mode: ClusterOptions): Promise<void> {
   }));
   const images = Object.fromEntries(cases.map(({ name, folder, mapped = '' }) => [name, join(folder, mapped)]));
   await using cluster = await Cluster.start({ masters: 1, nodes: 1, runtime: 'worker', images, ...mode });
-  for (const { title, name, folder, container, log, exitCode = 0 } of cases) {
-    const spec = { restartPolicy: 'Never', containers: [{ name, image: name, ...container }] };
+  for (const { title, name, folder, container, pod: own, log, exitCode = 0 } of cases) {
+    const spec = { restartPolicy: 'Never', containers: [{ name, image: name, ...container }], ...own };
     await cluster.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec });
     const pod = await cluster.waitFor(`pod/${name}`, ({ status }) => /Succeeded|Failed/.test(status.phase));
     const { terminated } = pod.status.containerStatuses[0].state;

@@ -74,7 +74,7 @@ export function baseImageOf(image: string, path: string): BaseImage {
     isKnown,
     dialect: dialect === undefined ? 'dash' : dialect,
     lacks: rowOf(lacking)?.split(' ') ?? [],
-    accounts: { users, groups: groups.map(({ name, gid }) => ({ name, gid, members: [] })) },
+    accounts: { users, groups: groups.map(({ name, gid }) => ({ name, gid, members: [] })), isComplete: isKnown },
     changes: [...new Set([service?.home, service?.folder])].flatMap((folder) =>
       service && folder ? { type: 'folder', path: folder, owner: service, line: 0 } : [],
     ),

@@ -33,6 +33,7 @@ export function* runChild(
       env,
       workingDirectory: files.folder,
       pid: ownProcess.pid,
+      user: ownProcess.user,
       isInit: ownProcess.isInit,
       inherits: { stdout: inherited(call.stdout), stderr: inherited(call.stderr) },
     },

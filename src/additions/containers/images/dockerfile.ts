@@ -10,7 +10,7 @@ type Arguments = Pick<Instruction, 'args' | 'isList' | 'trigger'>;
 
 const standardSyntax = /^(?:[\w.:-]+\/)*docker\/dockerfile(?:-upstream)?(?:[:@]|$)/;
 /** Arithmetic is one word, so that a shift in it begins no here-document. */
-const shellWord = /(?:\$\(\(.*?\)\)|<<[ \t]*|\\.|'[^']*'|"(?:\\.|[^"\\])*"|[^\s'"])+|['"]/gs;
+const shellWord = /(?:\$\(\(.*?\)\)|<<-?[ \t]*|\\.|'[^']*'|"(?:\\.|[^"\\])*"|[^\s'"])+|['"]/gs;
 
 /** Returns an error with the line number. */
 export function invalidAt({ line }: Pick<Instruction, 'line'>, message: string): InvalidInput {

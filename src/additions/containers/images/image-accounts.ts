@@ -113,7 +113,7 @@ function withUser(accounts: Accounts, own: Omit<User, 'gid'>, group: string | un
   const gid = group === undefined ? (gidOf(accounts, own.name) ?? fresh) : knownGid(accounts, group);
   const added = group === undefined && !taken.includes(gid) ? [{ name: own.name, gid, members: [] }] : [];
   const user = { gid, ...own };
-  return [{ users: [...accounts.users, user], groups: [...accounts.groups, ...added] }, user];
+  return [{ ...accounts, users: [...accounts.users, user], groups: [...accounts.groups, ...added] }, user];
 }
 
 function adduser(before: Accounts, args: readonly string[]): AccountChange {
@@ -166,11 +166,17 @@ function groupmod(accounts: Accounts, args: readonly string[]): AccountChange {
   const groups = accounts.groups.map((each) =>
     each.gid === former ? { ...each, gid, name: options.value('n') ?? each.name } : each,
   );
-  return { accounts: { groups, users: accounts.users.map((each) => (each.gid === former ? { ...each, gid } : each)) } };
+  return {
+    accounts: {
+      ...accounts,
+      groups,
+      users: accounts.users.map((each) => (each.gid === former ? { ...each, gid } : each)),
+    },
+  };
 }
 
-function removeUser({ users, groups }: Accounts, args: readonly string[]): AccountChange {
+function removeUser({ users, groups, isComplete }: Accounts, args: readonly string[]): AccountChange {
   const removed = nameIn(readOptions(args, removalOptions));
   const isKept = ({ name }: { readonly name: string }): boolean => name !== removed;
-  return { accounts: { users: users.filter(isKept), groups: groups.filter(isKept) } };
+  return { accounts: { users: users.filter(isKept), groups: groups.filter(isKept), isComplete } };
 }

@@ -72,7 +72,7 @@ export class ImageEntries {
 
   #copied(copy: CopyEffect & FileChange, path: string, entry: Found, presence: Presence): Found {
     const destination = joinPath(copy.path);
-    const made = entry ?? newEntry(true, copy.owner ?? rootOwner);
+    const made = certain(entry) ?? newEntry(true, copy.owner ?? rootOwner);
     if (!isWithin(path, destination)) return isWithin(destination, path) ? made : entry;
     const rest = joinPath('/', path.slice(destination.length));
     const taken = (source: string, known: Presence): Found => this.#taken(copy, source, known);
@@ -85,12 +85,18 @@ export class ImageEntries {
       const found = rest !== '/' && matches(source, copy.source, false) ? taken(source, presence) : null;
       return rest === '/' ? made : found?.isFolder === false ? found : entry;
     }
-    const top = taken(copy.source, /[^/]\.\w+$/.test(copy.source) ? 'file' : 'folder');
+    const guess = /[^/]\.\w+$/.test(copy.source) ? 'file' : 'folder';
+    const known = taken(copy.source, guess);
+    // The build would have failed without the source, so a command of that stage has made it.
+    const built = (type: Presence): Found =>
+      type === null || copy.from === null ? null : newEntry(type === 'folder', copy.owner ?? rootOwner, 'build');
+    const top = known ?? built(guess);
     if (top === null) return entry;
-    if (top.isFolder)
-      return rest === '/'
-        ? (entry ?? { ...top, origin: 'dockerfile' })
-        : (taken(joinPath(copy.source, rest), presence) ?? entry);
+    if (top.isFolder && rest === '/') return certain(entry) ?? { ...top, origin: 'dockerfile' };
+    if (top.isFolder) {
+      const inner = known === null ? built(presence) : taken(joinPath(copy.source, rest), presence);
+      return certain(inner) ?? certain(entry) ?? inner ?? entry;
+    }
     if (rest === '/') return made === entry && entry.isFolder ? entry : copy.path.endsWith('/') ? made : top;
     return rest === `/${baseName(copy.source)}` ? top : entry;
   }
@@ -102,6 +108,11 @@ export class ImageEntries {
     if (found === null) return null;
     return { ...found, ...owner, mode: mode === null ? found.mode : changedMode(mode, found.mode, found.isFolder) };
   }
+}
+
+/** Leaves out what a command of root only may have created. */
+function certain(entry: Found): Found {
+  return entry?.origin === 'build' && entry.uid === 0 ? null : entry;
 }
 
 function newEntry(isFolder: boolean, { uid, gid }: FileOwner, origin: ImageEntry['origin'] = 'dockerfile'): ImageEntry {
@@ -117,9 +128,10 @@ function changed(change: Exclude<FileChange, CopyEffect>, path: string, entry: F
     isBelow && presence !== null ? newEntry(presence === 'folder', owner, 'build') : null;
   switch (change.type) {
     case 'folder':
-      return isWithin(change.path, path) && (entry === null || entry.origin === 'build')
-        ? newEntry(true, entry ?? change.owner)
-        : entry;
+      if (!isWithin(change.path, path)) return entry;
+      return entry?.origin === 'build'
+        ? newEntry(true, certain(entry) ?? change.owner)
+        : (entry ?? newEntry(true, change.owner));
     case 'write':
     case 'append':
       if (path !== change.path && isWithin(change.path, path)) return entry ?? newEntry(true, change.owner);

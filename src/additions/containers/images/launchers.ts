@@ -9,6 +9,7 @@ import type { Task } from '../../shell/interpreter/tasks.ts';
 import { type Tool, type ToolCall, UnsupportedError } from '../../shell/interpreter/tool.ts';
 import type { Variables } from './node-options.ts';
 import { afterEntryPoint, type launcherNames, type PackageManifest, type ProjectView } from './project-launch.ts';
+import { userSwitches } from './user-switch.ts';
 
 export interface LauncherHost {
   viewAt(folder: string): ProjectView;
@@ -36,7 +37,6 @@ const forwardStops: Forward = (signal, child) => (/^SIG(?:TERM|INT)$/.test(signa
 export function launchersOf(host: LauncherHost): Readonly<Record<(typeof launcherNames)[number], Tool>> {
   const scripts = new PackageScripts(host);
   const tini: Tool = (call) => runInit(call, call.args[0] === '-g' || 'TINI_KILL_PROCESS_GROUP' in call.env);
-  const asUser: Tool = (call) => exec(call, call.args.slice(1));
   return {
     node: host.node,
     nodejs: host.node,
@@ -49,8 +49,7 @@ export function launchersOf(host: LauncherHost): Readonly<Record<(typeof launche
     tini,
     'tini-static': tini,
     'dumb-init': (call) => runInit(call, !/^(?:-c|--single-child)$/.test(call.args[0] ?? '')),
-    gosu: asUser,
-    'su-exec': asUser,
+    ...userSwitches(),
     'docker-entrypoint.sh': (call) => exec(call, afterEntryPoint(call.args, host.viewAt(call.files.folder))),
   };
 }

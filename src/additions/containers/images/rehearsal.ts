@@ -21,6 +21,8 @@ export interface Rehearsal extends Pick<ProgramsHost, 'dialect' | 'viewAt' | 'se
   readonly argv: readonly string[];
   readonly env: Variables;
   readonly workingDirectory: string;
+  /** Default: root. */
+  readonly user?: Machine['user'];
   /** The names of further tools. */
   readonly tools: readonly string[];
   /** Returns the text of a file, the names in a folder, or null. */
@@ -54,7 +56,7 @@ export function rehearse(given: Rehearsal): RehearsalResult {
     command: given.argv,
     tty: false,
     release: '',
-    user: rootUser,
+    user: given.user ?? rootUser,
     tasks,
     programs,
     unsupported,

@@ -49,7 +49,7 @@ const fileCommands: Readonly<Record<string, FileCommand>> = {
   install(args, build) {
     const options = readOptions(args, installOptions);
     if (!options.has('d')) throw new UsageError('only folders are modelled');
-    const owner = changedOwner(build.accounts, `${options.value('o') ?? ''}:${options.value('g') ?? ''}`);
+    const owner = changedOwner(build.accounts, [options.value('o') ?? '', ...options.values('g')].join(':'));
     return pathsIn(build, options.operands).flatMap((path) => [
       ...newFolder(path, build.owner, options.value('m')),
       { type: 'owner', path, isRecursive: false, owner },

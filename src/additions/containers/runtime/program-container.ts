@@ -131,6 +131,7 @@ export class ProgramContainer {
       tty,
       messagePath: '',
       user: userOf(privileges),
+      ...(Object.keys(privileges).length > 0 && { privileges }),
       isRootReadOnly: privileges.isRootReadOnly === true,
       ...(sandbox?.namespaces?.processes !== undefined && { sharesProcesses: true }),
     };

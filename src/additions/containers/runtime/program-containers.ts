@@ -133,7 +133,9 @@ export class ProgramContainers {
     const { uid: podUid } = sandbox.config;
     const files = containerFilesOf(sandbox.config, config);
     const program = this.#context.typeOf(sandbox.config.runtimeHandler);
-    const folder = { container: id, program, podUid, imageId, mounts, files, workingDirectory };
+    const { mustNotBeRoot, uid } = config.privileges ?? {};
+    const verified = mustNotBeRoot === true && uid === undefined && imageId !== '' && { nonRootImage: config.image };
+    const folder = { container: id, program, podUid, imageId, mounts, files, workingDirectory, ...verified };
     return this.#context.push([this.#context.calls.call({ type: 'makeFolder', ...folder }, onCompletion)]);
   }
 

@@ -8,6 +8,7 @@ import type { ContainerStartup } from '../../../kubernetes/ports/container-threa
 import type { MountPoint } from '../../../platform/system/container-path.ts';
 import { ContainerPath, machinePathOf, mountAt } from '../../../platform/system/container-path.ts';
 import { system } from '../../../platform/system/system.ts';
+import { ContainerUser, type FileUse } from './container-user.ts';
 
 export interface ResolvedPath {
   /** The path on the machine. */
@@ -16,6 +17,8 @@ export interface ResolvedPath {
   readonly path: ContainerPath;
   readonly isReadOnly: boolean;
   readonly isInMemory: boolean;
+  /** Returns the error code if the user may not do that. Absent in a volume. */
+  readonly refusal?: (use: FileUse) => ReturnType<ContainerUser['refusal']>;
 }
 
 type Mount = Omit<ContainerStartup['mounts'][number], 'containerPath'> & MountPoint;
@@ -35,12 +38,20 @@ export class ContainerPaths {
   readonly #mounts: readonly Mount[];
   readonly #onlyWritableFile: string | null;
   readonly #overlay: Overlay;
+  readonly #user: ContainerUser;
 
   constructor(
-    { root, mounts, onlyWritableFile }: Pick<ContainerStartup, 'root' | 'mounts' | 'onlyWritableFile'>,
+    {
+      root,
+      mounts,
+      onlyWritableFile,
+      user,
+      start,
+    }: Pick<ContainerStartup, 'root' | 'mounts' | 'onlyWritableFile' | 'user' | 'start'>,
     overlay: Overlay = () => null,
   ) {
     this.#overlay = overlay;
+    this.#user = new ContainerUser(user, start.type === 'shell' ? start.project.place : null);
     this.#root = root;
     this.#onlyWritableFile = onlyWritableFile;
     this.#mounts = mounts.map((mount) => ({ ...mount, containerPath: ContainerPath.of(mount.containerPath) }));
@@ -81,9 +92,11 @@ export class ContainerPaths {
 
   #placeOf(path: ContainerPath, access: Access): ResolvedPath {
     const host = this.#overlay(path, access);
-    if (host !== null) return { host, path, isReadOnly: !this.#isWritable(path.text), isInMemory: false };
-    const { isReadOnly = !this.#isWritable(path.text), isInMemory = false } = mountAt(path, this.#mounts) ?? {};
-    return { host: machinePathOf(path, this.#root, this.#mounts), path, isReadOnly, isInMemory };
+    const mount = host === null ? mountAt(path, this.#mounts) : undefined;
+    const place = { host: host ?? machinePathOf(path, this.#root, this.#mounts), path };
+    if (mount !== undefined) return { isReadOnly: mount.isReadOnly, isInMemory: mount.isInMemory, ...place };
+    const refusal: ResolvedPath['refusal'] = (use) => this.#user.refusal(path.text, use);
+    return { isReadOnly: !this.#isWritable(path.text), isInMemory: false, refusal, ...place };
   }
 
   #isWritable(path: string): boolean {

@@ -16,6 +16,7 @@ import {
 } from '../../shell/interpreter/files.ts';
 import type { Access, ContainerPaths, ResolvedPath } from './container-paths.ts';
 import { mustHaveLinks } from './container-paths.ts';
+import type { FileUse } from './container-user.ts';
 
 export class ShellFiles implements Files {
   readonly #paths: Pick<ContainerPaths, 'find'>;
@@ -70,25 +71,27 @@ export class ShellFiles implements Files {
     // An existing folder is not created again, because its parent may be read-only.
     const isThere =
       recursive && this.#fs.statSync(this.#resolved(path).host, { throwIfNoEntry: false })?.isDirectory() === true;
-    if (!isThere) reported(path, () => this.#fs.mkdirSync(this.#writable(path), { recursive }));
+    if (!isThere) reported(path, () => this.#fs.mkdirSync(this.#writable(path, 'create'), { recursive }));
   }
 
   remove(path: string, { recursive, force }: { readonly recursive: boolean; readonly force: boolean }): void {
     try {
-      reported(path, () => this.#fs.rmSync(this.#writable(path, false), { recursive, force }));
+      reported(path, () => this.#fs.rmSync(this.#writable(path, 'unlink'), { recursive, force }));
     } catch (error) {
+      const isDenied = error instanceof FileError && error.code === 'EACCES';
+      if (force && isDenied && !this.#fs.existsSync(this.#resolved(path, false).host)) return;
       // For a path below a file, the error code depends on the version of Node.js. `rm -f` treats it as missing.
       if (!force || !(error instanceof FileError) || error.code !== 'ENOTDIR') throw error;
     }
   }
 
   removeFolder(path: string): void {
-    reported(path, () => this.#fs.rmdirSync(this.#writable(path, false)));
+    reported(path, () => this.#fs.rmdirSync(this.#writable(path, 'unlink')));
   }
 
   rename(from: string, to: string): void {
-    const source = this.#writable(from, false, 'moves');
-    const target = this.#writable(to, false);
+    const source = this.#writable(from, 'unlink', 'moves');
+    const target = this.#writable(to, 'unlink');
     reported(from, () => {
       try {
         this.#fs.renameSync(source, target);
@@ -102,13 +105,13 @@ export class ShellFiles implements Files {
 
   copy(from: string, to: string): void {
     const source = this.#resolved(from, true, 'walks').host;
-    const target = this.#writable(to, true, 'moves');
+    const target = this.#writable(to, 'write', 'moves');
     reported(from, () => this.#fs.cpSync(source, target, { recursive: true, verbatimSymlinks: true }));
   }
 
   symlink(target: string, path: string): void {
     reported(path, mustHaveLinks);
-    reported(path, () => this.#fs.symlinkSync(target, this.#writable(path, false)));
+    reported(path, () => this.#fs.symlinkSync(target, this.#writable(path, 'create', 'writes', false)));
   }
 
   readlink(path: string): string {
@@ -116,7 +119,7 @@ export class ShellFiles implements Files {
   }
 
   chmod(path: string, mode: number): void {
-    reported(path, () => this.#fs.chmodSync(this.#writable(path), mode));
+    reported(path, () => this.#fs.chmodSync(this.#writable(path, 'attributes'), mode));
   }
 
   touch(path: string, modifiedAtMs = Date.now()): void {
@@ -131,9 +134,11 @@ export class ShellFiles implements Files {
     return reported(path, () => this.#paths.find(this.folder, path, follow, access));
   }
 
-  #writable(path: string, follow = true, access: Access = 'writes'): string {
+  #writable(path: string, use: FileUse = 'write', access: Access = 'writes', follow = use !== 'unlink'): string {
     const resolved = this.#resolved(path, follow, access);
     if (resolved.isReadOnly) throw new FileError(path, 'EROFS');
+    const code = resolved.refusal?.(use);
+    if (code) throw new FileError(path, code);
     return resolved.host;
   }
 }

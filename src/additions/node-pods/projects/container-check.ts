@@ -5,7 +5,7 @@
  */
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { ChildRequest } from '../../../kubernetes/ports/container-thread.ts';
 import type { CheckedContainer, ContainerCheck } from '../../../lab/common/lab-additions.ts';
@@ -15,12 +15,13 @@ import { networkCommands } from '../../containers/images/project-launch.ts';
 import { type Rehearsal, rehearse } from '../../containers/images/rehearsal.ts';
 import { environmentOf, imagePath } from '../../containers/programs/environment.ts';
 import { findImage } from '../../containers/programs/images.ts';
-import { dockerfileIn, type OpenProject } from './dockerfile-project.ts';
+import { dockerfileIn, type OpenProject, shownPath } from './dockerfile-project.ts';
 import { type ContainerPlan, checkedOptions, openProject, planContainer, warnOnce } from './image-project.ts';
+import { rootProblemOf } from './image-user.ts';
 import { isOmitted } from './omitted-paths.ts';
 import { addOnProblems, installProblems, spawnerProblem } from './package-checks.ts';
 import type { ContainerCommand } from './project-place.ts';
-import { projectPathOf, type ReadFile, readIfFile, viewOf } from './project-view.ts';
+import { documentAt, projectPathOf, type ReadFile, readIfFile, viewOf, withDocuments } from './project-view.ts';
 import {
   missingImage,
   planShellImage,
@@ -47,17 +48,29 @@ export function checkContainer(
   images: Readonly<Record<string, string>>,
   isSimulated: boolean,
 ): ContainerCheck {
+  const { mustNotBeRoot, uid } = container.privileges;
+  try {
+    const check = checkImage(container, images, isSimulated);
+    const problem = mustNotBeRoot === true && uid === undefined ? rootProblemOf(container.image, images) : null;
+    const remedy = 'set runAsUser, or give the image a USER that is a number, such as 1000 for node';
+    return problem === null ? check : { ...check, refusals: [`${problem}: ${remedy}`, ...check.refusals] };
+  } catch (error) {
+    return refusing((error as Error).message);
+  }
+}
+
+/** Throws an error with a message for users. */
+function checkImage(
+  container: CheckedContainer,
+  images: Readonly<Record<string, string>>,
+  isSimulated: boolean,
+): ContainerCheck {
   const { image } = container;
   const found = findImage(image, images);
   if (found.type === 'module' && !existsSync(fileURLToPath(found.url)))
     return refusing(missingImage(found.url).message);
-  if (found.type === 'module') {
-    try {
-      return checkProject(openProject(found.url, container, container.mounts), container, isSimulated);
-    } catch (error) {
-      return refusing((error as Error).message);
-    }
-  }
+  if (found.type === 'module')
+    return checkProject(openProject(found.url, container, container.mounts), container, isSimulated);
   if (!isSimulated) {
     const isKnown = found.type !== 'unknown' || parseReference(image) !== null;
     return isKnown
@@ -94,14 +107,14 @@ function checkProject(opened: OpenProject, container: CheckedContainer, isSimula
   const { refusals, problems } = combined(container, (spec) => {
     const prediction = predictProject(opened, spec, container);
     const ofModules = prediction.started.flatMap((started) => moduleProblems(opened, started, container, isSimulated));
-    return { ...prediction, problems: [...prediction.problems, ...ofModules] };
+    return { ...prediction, problems: [...prediction.problems, ...ofModules].map((each) => each + opened.stageNote) };
   });
   // The package.json around a mapped module can be that of the tests.
   const folder = opened.config === null ? null : dirname(projectPathOf(place, place.workingDirectory, 'package.json'));
   const ofPackages = folder === null ? [] : [...installProblems(folder), ...(isSimulated ? addOnProblems(folder) : [])];
   const warning = dockerfileWarning(opened, container);
   const differences =
-    warning === null ? [] : [{ name: `the image ${container.image} runs as a module`, reason: warning }];
+    warning === null ? opened.doubts : [{ name: `the image ${container.image} runs as a module`, reason: warning }];
   return { refusals, problems: [...ofPackages, ...problems], differences };
 }
 
@@ -126,7 +139,7 @@ function predictProject(opened: OpenProject, spec: ContainerCommand, container: 
   const { place, dialect } = project;
   const read = readerOf(opened, container);
   const plan = planContainer(opened, spec, read);
-  const { launch, env } = plan;
+  const { launch, env, user } = plan;
   const workingDirectory = asShellPath(place.workingDirectory);
   if (launch.type === 'refused') return { ...plan, refusal: launch.message, started: [], problems: [] };
   if (launch.type === 'module')
@@ -138,7 +151,7 @@ function predictProject(opened: OpenProject, spec: ContainerCommand, container: 
     };
   const look: Rehearsal['look'] = (given) => {
     const path = projectPathOf(place, '/', given);
-    if (!isWithin(path, place.folder)) return inVolume(container, given);
+    if (!isWithin(path, place.folder)) return documentAt(project, path) ?? inVolume(container, given);
     if (!existsSync(path) || !statSync(path).isDirectory() || isOmitted(path, place)) return read(path);
     return readdirSync(path).filter((name) => !isOmitted(join(path, name), place));
   };
@@ -150,7 +163,7 @@ function predictProject(opened: OpenProject, spec: ContainerCommand, container: 
   return {
     ...plan,
     refusal: null,
-    ...rehearse({ argv: launch.argv, env, workingDirectory, tools: networkCommands, look, ...programs }),
+    ...rehearse({ argv: launch.argv, env, user, workingDirectory, tools: networkCommands, look, ...programs }),
   };
 }
 
@@ -160,21 +173,23 @@ function inVolume({ mounts, files }: Volumes, path: string): string | null {
   return files[path] ?? (mounts.some((mount) => isWithin(resolve(path), resolve(mount))) ? '' : null);
 }
 
-function readerOf({ project: { place } }: OpenProject, { mounts, files }: Volumes): ReadFile {
+function readerOf({ project }: OpenProject, { mounts, files }: Volumes): ReadFile {
+  const { place } = project;
   const pathOf = (path: string): string => projectPathOf(place, '/', path);
   // A volume around the project does not hide it, and says nothing about its files.
   const own = {
     mounts: mounts.map(pathOf).filter((mount) => !isWithin(place.folder, mount)),
     files: Object.fromEntries(Object.entries(files).map(([path, text]) => [pathOf(path), text])),
   };
-  const inImage: ReadFile = (path) => (isOmitted(path, place) ? null : readIfFile(path));
+  const inImage: ReadFile = withDocuments(project, (path) => (isOmitted(path, place) ? null : readIfFile(path)));
   return (path) => own.files[path] ?? inImage(path) ?? (basename(path) === 'package.json' ? null : inVolume(own, path));
 }
 
-/** Warns the user if an image is mapped to a module, although its Dockerfile would start it in another way. */
+/** Warns the user of each way in which a container differs from the image of its Dockerfile. */
 export function warnOfDockerfile(opened: OpenProject, spec: ContainerCommand): void {
   const warning = dockerfileWarning(opened, spec);
   if (warning !== null) warnOnce(warning);
+  for (const { reason } of opened.doubts) warnOnce(reason);
 }
 
 function dockerfileWarning(opened: OpenProject, spec: ContainerCommand): string | null {
@@ -183,7 +198,7 @@ function dockerfileWarning(opened: OpenProject, spec: ContainerCommand): string 
   if (main === null || file === undefined) return null;
   const differences = differencesOf(opened, spec, { mounts, files: {} }, fileURLToPath(main));
   if (differences.length === 0) return null;
-  const folder = asShellPath(relative(process.cwd(), place.folder)).replace(/^(?!\.\.)/, './');
+  const folder = shownPath(place.folder);
   const remedy = `to use it, map the image to '${folder}'`;
   return `the image "${spec.image}" is mapped to a module, but ${join(folder, basename(file))} would start it differently (${differences.join('; ')}): ${remedy}`;
 }
@@ -208,6 +223,7 @@ function differencesOf(opened: OpenProject, spec: ContainerCommand, volumes: Vol
     return [
       ...(isSame ? [] : ['its command or its shell, which decide whether SIGTERM arrives']),
       ...(variables.length === 0 ? [] : [`ENV ${variables.join(', ')}`]),
+      ...(theirs.user.uid === 0 ? [] : [`the user ${theirs.user.uid}, who cannot write everywhere`]),
       ...(theirs.stopSignal === 'SIGTERM' ? [] : [`STOPSIGNAL ${theirs.stopSignal}`]),
     ];
   } catch {

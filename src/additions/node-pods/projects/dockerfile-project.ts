@@ -3,22 +3,27 @@
  * folder on this machine with the image's code. Nothing is built: the Dockerfile is only read, to find the command and
  * the paths at which the container expects these files.
  */
+
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { utf8Text } from '../../../base/bytes.ts';
 import type { ContainerProject, Omissions } from '../../../kubernetes/ports/container-thread.ts';
 import type { ImageFacts } from '../../../kubernetes/ports/image-facts.ts';
-import { foldersAround, isWithin, packageFolderOf } from '../../../platform/nodejs/project-paths.ts';
+import type { Doubt } from '../../../lab/stress/core/evidence/rule.ts';
+import { asShellPath, foldersAround, isWithin, packageFolderOf } from '../../../platform/nodejs/project-paths.ts';
 import {
   type DockerfileImage,
   defaultDockerfile,
   hasUnknownParts,
   readDockerfile,
 } from '../../containers/images/dockerfile-image.ts';
+import { rootOwner } from '../../containers/images/image-accounts.ts';
 import type { ImageConfig } from '../../containers/images/manifest.ts';
 import { canBuild, namesIn } from '../../containers/images/omitted-files.ts';
 import { type BuildContext, layoutOf, type ProjectLayout } from '../../containers/images/project-layout.ts';
 import { imagePath } from '../../containers/programs/environment.ts';
+import { doubtsOf, unpacksArchive } from './dockerfile-doubts.ts';
 import { isFreeFor } from './project-place.ts';
 import { manifestIn, readIfFile } from './project-view.ts';
 
@@ -26,15 +31,19 @@ export interface OpenProject {
   readonly project: ContainerProject;
   /** Null if the image is mapped to a module. */
   readonly config: ImageConfig | null;
+  /** What its Dockerfile does that the container cannot have. */
+  readonly doubts: readonly Doubt[];
+  /** Ends a message with the stage that is used, if the Dockerfile has a choice. */
+  readonly stageNote: string;
 }
 
 /** Where the project is shown if it cannot be where the image has it. */
 const spareAliases = ['/app', '/srv/app'];
 const fileTool = /\b(?:ch(?:mod|own|grp)|dos2unix)\b/;
-const archive = /\.(?:tar|tgz)\b/;
 
 /** Returns whether the value of the option `images` is a folder or a Dockerfile, and not a module. */
-export function isBuildable(path: string): boolean {
+export function isBuildable(url: string): boolean {
+  const path = fileURLToPath(url);
   const isDockerfile =
     /(?:^|\.)(?:docker|container)file(?:$|[.-])/i.test(basename(path)) && !/\.[cm]?[jt]s$/.test(path);
   return isDockerfile || statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
@@ -46,22 +55,25 @@ export function dockerfileIn(folder: string): string | undefined {
     .find((path) => existsSync(path));
 }
 
-/** `asked` is the `workingDir` of the container. Throws an error with a message for users. */
-export function openDockerfileProject(mapped: string, asked: string, mounts: readonly string[]): OpenProject {
-  const path = realpathSync(mapped);
+/** The fragment of `url` names a stage, and `asked` is the `workingDir` of the container.
+ * Throws an error with a message for users. */
+export function openDockerfileProject(url: string, asked: string, mounts: readonly string[]): OpenProject {
+  const path = realpathSync(fileURLToPath(url));
   const isFolder = statSync(path).isDirectory();
   const file = isFolder ? dockerfileIn(path) : path;
   const own = isFolder ? path : dirname(path);
   const scripts = [own, packageFolderOf(own) ?? own].flatMap((each) =>
     Object.values(manifestIn(each, readIfFile)?.scripts ?? {}),
   );
+  const target = new URL(url).hash.slice(1) || null;
+  const shown = shownPath(file ?? path);
   const request = {
     path: imagePath,
-    target: null,
+    target,
     scriptsChangeFiles: scripts.some((each) => fileTool.test(String(each))),
   };
   const image = readDockerfile(file === undefined ? defaultDockerfile : utf8Text(readFileSync(file)), request);
-  if (image.type === 'invalid') throw new Error(`${file}, ${image.message}`);
+  if (image.type === 'invalid') throw new Error(`${shown}, ${image.message}`);
   const folder = outerContextOf(image, own) ?? (isFolder ? own : (packageFolderOf(own) ?? own));
   const isFree = isFreeFor(folder, mounts);
   const aliasFor = (wanted: string): string | null =>
@@ -78,31 +90,47 @@ export function openDockerfileProject(mapped: string, asked: string, mounts: rea
   const omitted =
     file === undefined
       ? {}
-      : { omissions: omissionsOf(image, file, folder, layout), facts: factsOf(image, file, layout) };
+      : { omissions: omissionsOf(image, file, folder, layout), facts: factsOf(image, shown, layout) };
   const workingDirectory = resolve(layout.workingDirectory);
   const place = { folder, alias, copies, workingDirectory, ...omitted };
   const unbuilt = layout.unbuilt.map((source) => source.slice(1));
-  return { config, project: { place, main: null, mounts, unbuilt, lacks, dialect } };
+  const project = { place, main: null, mounts, unbuilt, lacks, dialect };
+  return { config, project, doubts: doubtsOf(image, place), stageNote: stageNoteOf(image, shown, target !== null) };
+}
+
+/** Returns a path as it would stand in the option `images`. */
+export function shownPath(path: string): string {
+  return asShellPath(relative(process.cwd(), path)).replace(/^(?!\.\.)/, './');
+}
+
+function stageNoteOf({ names, target, stages }: DockerfileImage, file: string, isChosen: boolean): string {
+  const name = names[target] ?? '';
+  if (isChosen) return `. The image is the stage "${name}" of ${file}`;
+  if (names.length === 1 || (/^\d/.test(name) && !stages.includes(null))) return '';
+  const others = names.filter((each) => each !== name).join(', ');
+  return `. The image is the last stage of ${file}, "${name}": for another one (${others}), map it to '${file}#STAGE'`;
 }
 
 function factsOf(image: DockerfileImage, file: string, { root }: ProjectLayout): ImageFacts {
-  const { target, accounts, named } = image;
-  const stages = image.stages.map((stage) => stage?.changes ?? []);
-  return { file, stages, target, root, accounts, programs: hasUnknownParts(image) ? null : named };
+  const { target, named, isKnown, base } = image;
+  const isComplete = !hasUnknownParts(image);
+  // An unknown base can have had any folder before, with any owner.
+  const ofBase = isKnown ? [] : [{ type: 'unknown', path: '/', owner: rootOwner, line: base.line } as const];
+  const stages = image.stages.map((stage, index) => [...(stage?.changes ?? []), ...(index === target ? ofBase : [])]);
+  const accounts = { ...image.accounts, isComplete };
+  return { file, stages, target, root, accounts, hasUnknownBase: !isKnown, programs: isComplete ? named : null };
 }
 
 /** As in Docker, rules beside the Dockerfile take precedence. */
 function omissionsOf(image: DockerfileImage, file: string, folder: string, layout: ProjectLayout): Omissions {
   const runs = image.stages.flatMap((stage) => stage?.runs ?? []);
   const manifests = [folder, dirname(file)].flatMap((each) => readIfFile(join(each, 'package.json')) ?? []);
-  const unpacks = (steps: DockerfileImage['steps']): boolean =>
-    steps.some((step) => step.type === 'copy' && step.unpacks && step.sources.some((each) => archive.test(each)));
   return {
     dockerignore: readIfFile(`${file}.dockerignore`) ?? readIfFile(join(folder, '.dockerignore')) ?? '',
     copied: layout.copied,
     named: namesIn(runs),
-    lastStageBuilds: layout.bringsMore || canBuild(image.runs, manifests) || unpacks(image.steps),
-    someStageBuilds: canBuild(runs, manifests) || image.stages.some((stage) => stage !== null && unpacks(stage.steps)),
+    lastStageBuilds: layout.bringsMore || canBuild(image.runs, manifests) || image.steps.some(unpacksArchive),
+    someStageBuilds: canBuild(runs, manifests) || image.stages.some((stage) => stage?.steps.some(unpacksArchive)),
   };
 }
 

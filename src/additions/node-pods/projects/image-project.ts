@@ -3,6 +3,7 @@
  * option `images` names a module, a folder or a Dockerfile on this machine for it, and its project is the folder with
  * that code. The runtimes on threads and in simulation both use this file.
  */
+
 import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -13,20 +14,24 @@ import type {
   ModuleProgram,
   ProjectPlace,
 } from '../../../kubernetes/ports/container-thread.ts';
+import type { PodUser } from '../../../kubernetes/ports/image-facts.ts';
 import { commandLineOf } from '../../containers/images/launch.ts';
 import { type NodeOptions, nodeOptionsOf, type Refusal, type Variables } from '../../containers/images/node-options.ts';
 import { type ProjectLaunch, planCommand, planMappedLaunch } from '../../containers/images/project-launch.ts';
+import { homeOf } from '../../containers/images/user-switch.ts';
 import { environmentOf, imagePath } from '../../containers/programs/environment.ts';
 import { signalNamed } from '../../shell/interpreter/process.ts';
 import { isBuildable, type OpenProject, openDockerfileProject } from './dockerfile-project.ts';
+import { userOf } from './image-user.ts';
 import { type ContainerCommand, placeProject } from './project-place.ts';
-import { projectPathOf, type ReadFile, viewOf } from './project-view.ts';
+import { projectPathOf, type ReadFile, viewOf, withDocuments } from './project-view.ts';
 
 /** What the first process of a container or of an exec is. */
 export interface ContainerPlan {
   readonly launch: ProjectLaunch | Refusal;
   readonly env: Variables;
   readonly stopSignal: string;
+  readonly user: PodUser;
 }
 
 export interface ProjectStart extends Omit<NodeOptions, 'type'> {
@@ -44,23 +49,30 @@ const warned = new Set<string>();
 
 /** `mounts` has the paths of the container's volumes. Throws an error with a message for users. */
 export function openProject(url: string, spec: ContainerCommand, mounts: readonly string[]): OpenProject {
-  const path = fileURLToPath(url);
-  if (isBuildable(path)) return openDockerfileProject(path, spec.workingDirectory, mounts);
+  if (isBuildable(url)) return openDockerfileProject(url, spec.workingDirectory, mounts);
   const place = placeProject(url, spec, mounts);
-  return { config: null, project: { place, main: url, mounts, unbuilt: [], lacks: [], dialect: 'dash' } };
+  return {
+    config: null,
+    doubts: [],
+    stageNote: '',
+    project: { place, main: url, mounts, unbuilt: [], lacks: [], dialect: 'dash' },
+  };
 }
 
 /** Combines a container with its image. Without an image, `spec` is an exec. */
-export function planContainer({ project, config }: OpenProject, spec: ContainerCommand, read: ReadFile): ContainerPlan {
+export function planContainer(opened: OpenProject, spec: ContainerCommand, read: ReadFile): ContainerPlan {
+  const { project, config, stageNote } = opened;
+  const user = userOf(opened, spec);
   const view = viewOf(project, project.place.workingDirectory, read);
-  const env = environmentOf(spec, imagePath, '/root', config?.env);
+  const env = environmentOf(spec, imagePath, homeOf(user), config?.env);
   const folders = env['PATH'] ?? '';
   const argv = config === null || spec.image === null ? spec.command : commandLineOf(config, spec);
   const launch =
     view.main === null || spec.image === null
       ? planCommand(argv, view, folders)
       : planMappedLaunch(spec, view.main, view, folders);
-  return { launch, env, stopSignal: signalNamed(config?.stopSignal ?? '') ?? 'SIGTERM' };
+  const noted = launch.type === 'refused' ? { ...launch, message: launch.message + stageNote } : launch;
+  return { launch: noted, user, env, stopSignal: signalNamed(config?.stopSignal ?? '') ?? 'SIGTERM' };
 }
 
 /** Throws an error with a message for users. */
@@ -71,11 +83,13 @@ export function checkedLaunch({ launch }: ContainerPlan): ProjectLaunch {
 
 /** Prepares a process of Node.js. Throws an error with a message for users. */
 export function startOfModule(
-  { place: shared, main }: ContainerProject,
+  project: ContainerProject,
   { path, execArgv, warning }: ModuleProgram,
   { args, env, workingDirectory: directory }: Pick<ChildRequest, 'args' | 'env' | 'workingDirectory'>,
-  read: ReadFile,
+  given: ReadFile,
 ): ProjectStart {
+  const { place: shared, main } = project;
+  const read = withDocuments(project, given);
   if (warning !== undefined) warnOnce(warning);
   const workingDirectory = resolve(shared.folder, directory);
   const place = { ...shared, workingDirectory };

@@ -15,7 +15,7 @@ import { systemFolders } from '../../containers/images/project-layout.ts';
 /** The part of a container that decides what it starts. */
 export type ContainerCommand = Pick<
   ProgramSpec,
-  'image' | 'command' | 'args' | 'env' | 'workingDirectory' | 'hostname'
+  'image' | 'command' | 'args' | 'env' | 'workingDirectory' | 'hostname' | 'privileges'
 >;
 
 /** Finds the project of a mapped file, and where a container sees it. `mounts` has the paths of its volumes. */

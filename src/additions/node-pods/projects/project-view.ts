@@ -16,7 +16,7 @@ import {
   withoutAlias,
 } from '../../../platform/nodejs/project-paths.ts';
 import type { PackageManifest, ProjectView } from '../../containers/images/project-launch.ts';
-import { imageFilesOf } from './image-files.ts';
+import { imageFilesOf } from '../container/image-files.ts';
 import { isOmitted } from './omitted-paths.ts';
 
 /** Returns the content of a file of the container, or null if there is none. */
@@ -33,7 +33,8 @@ export interface Manifest extends PackageManifest {
 const extensions = ['', '.js', '.json'];
 
 /** `directory` is the working directory of a process. */
-export function viewOf(project: ContainerProject, directory: string, read: ReadFile): ProjectView {
+export function viewOf(project: ContainerProject, directory: string, given: ReadFile): ProjectView {
+  const read = withDocuments(project, given);
   const { place, mounts, unbuilt, lacks, dialect } = project;
   const main = project.main === null ? null : realpathSync(fileURLToPath(project.main));
   const pathOf = (path: string): string => projectPathOf(place, directory, path);
@@ -59,8 +60,9 @@ export function viewOf(project: ContainerProject, directory: string, read: ReadF
     moduleInProject: (path) => moduleAt(join(place.folder, path), read),
     moduleAt: (path) =>
       extensions.map((each) => pathOf(path + each)).find((file) => read(file) !== null) ?? moduleAt(pathOf(path), read),
-    originOf(given) {
-      const path = pathOf(given);
+    originOf(name) {
+      const path = pathOf(name);
+      if (documentAt(project, path) !== undefined) return 'project';
       if (!isOwn(path) || read(path) === null) return null;
       const isOfProject = isWithin(path, place.folder) && !volumesAround(path).some((at) => isWithin(at, place.folder));
       return isOfProject ? 'project' : 'volume';
@@ -75,6 +77,17 @@ export function viewOf(project: ContainerProject, directory: string, read: ReadF
     },
     package: packageAround,
   };
+}
+
+/** Returns the content of a file that the Dockerfile itself has, such as a here-document. */
+export function documentAt({ place, mounts }: ContainerProject, path: string): string | undefined {
+  const files = imageFilesOf(place);
+  const isNamed = files?.named.some((file) => file.path === path) === true;
+  return isNamed ? files.additions(mounts).find((file) => file.path === path)?.text : undefined;
+}
+
+export function withDocuments(project: ContainerProject, read: ReadFile): ReadFile {
+  return (path) => documentAt(project, path) ?? read(path);
 }
 
 /** A file that is copied to several places has a known mode only if they agree. */

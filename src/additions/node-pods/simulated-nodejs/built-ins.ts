@@ -187,7 +187,7 @@ function childProcesses(): object {
 }
 
 /** Returns members of `node:os` with constant values, so that a run does not depend on the machine. */
-function osOf({ hostname, address }: ContainerParts): object {
+function osOf({ hostname, address, files }: ContainerParts): object {
   const card = (ip: string, internal: boolean): object[] => [
     { address: ip, netmask: '255.255.255.0', family: 'IPv4', mac: '00:00:00:00:00:00', internal, cidr: `${ip}/24` },
   ];
@@ -195,7 +195,7 @@ function osOf({ hostname, address }: ContainerParts): object {
     hostname: () => hostname,
     homedir: () => process.env['HOME'],
     tmpdir: () => process.env['TMPDIR'] ?? '/tmp',
-    userInfo: () => ({ uid: 0, gid: 0, username: 'root', homedir: '/root', shell: null }),
+    userInfo: files.user.userInfo,
     networkInterfaces: () => ({ lo: card('127.0.0.1', true), eth0: card(address, false) }),
     release: () => '6.1.0',
     version: () => '#1 SMP',

@@ -33,6 +33,7 @@ export function processModule(parts: ContainerParts, builtIn: SimulatedProcess['
   const ownFiles = (): typeof fs => builtIn('node:fs') as typeof fs;
   const own = {
     ...machine.processValues,
+    ...files.user.processMembers(),
     ...('execve' in realProcess && refusals(['execve'], 'process.execve', inAnotherPod)),
     ...errorCapture(parts.process),
     [Symbol.toStringTag]: 'process',

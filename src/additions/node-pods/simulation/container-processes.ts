@@ -2,8 +2,10 @@
  * The processes of one container in a simulation, or of one `exec` in it. The first process is Node.js, a real server
  * such as PostgreSQL, or the built-in shell, which starts the others. All of them end when the first one ends.
  */
+
 import { must } from '../../../base/assert.ts';
 import type { ChildEvents, ChildProcess, ChildRequest } from '../../../kubernetes/ports/container-thread.ts';
+import type { PodUser } from '../../../kubernetes/ports/image-facts.ts';
 import type { ProgramSpec } from '../../../kubernetes/ports/programs-port.ts';
 import { entryPointOf, serverClients, serverOfTool } from '../../../kubernetes/ports/server-catalog.ts';
 import { unscoped } from '../../../platform/nodejs/scopes/scope.ts';
@@ -12,6 +14,8 @@ import { baseName } from '../../containers/images/launch.ts';
 import { environmentOf, imagePath } from '../../containers/programs/environment.ts';
 import type { SignalEffect } from '../../shell/interpreter/process.ts';
 import type { ContainerShell } from '../../shell/stand-ins/container-shell.ts';
+import { ContainerUser } from '../container/container-user.ts';
+import { ownerDoubt } from '../projects/dockerfile-doubts.ts';
 import type { OpenProject } from '../projects/dockerfile-project.ts';
 import { checkedLaunch, planContainer, startOfModule } from '../projects/image-project.ts';
 import { viewOf } from '../projects/project-view.ts';
@@ -64,6 +68,7 @@ export class ContainerProcesses {
   readonly isServer: boolean;
   readonly #options: ProcessesOptions;
   readonly #files: ContainerFiles;
+  readonly #user: PodUser;
   readonly #first: ContainerProcess;
   readonly #all = new Set<ContainerProcess>();
   #shell: ContainerShell | undefined;
@@ -74,7 +79,9 @@ export class ContainerProcesses {
     const { spec, image, container } = options;
     this.#options = options;
     this.#files = container === undefined ? image.files : image.files.forProcess(options.newCalls());
-    const { argv, program, env, stopSignal } = this.#plan();
+    const { argv, program, env, stopSignal, user = spec.user } = this.#plan();
+    this.#user = user;
+    this.#files.user = this.#userOf(user);
     const isInit = container === undefined && spec.sharesProcesses !== true;
     const request = { args: argv, env, workingDirectory: this.#files.workingDirectory, pid: 1, isInit };
     const launch = program === null ? this.#launchShell(request) : this.#launch({ ...request, program }, this.#files);
@@ -103,7 +110,11 @@ export class ContainerProcesses {
   }
 
   /** Without a program, the shell runs `argv`. Otherwise these are its arguments. */
-  #plan(): Pick<Request, 'env'> & { argv: readonly string[]; program: Request['program'] | null; stopSignal: string } {
+  #plan(): Pick<Request, 'env' | 'user'> & {
+    argv: readonly string[];
+    program: Request['program'] | null;
+    stopSignal: string;
+  } {
     const { spec, image } = this.#options;
     if (image.content.type === 'project') {
       const plan = planContainer(image.content, spec, (path) => this.#files.textIfFile(path));
@@ -117,6 +128,15 @@ export class ContainerProcesses {
     const own = { env: environmentOf(spec, imagePath, '/root'), stopSignal: 'SIGTERM' };
     if (!plan.isServer) return { ...own, argv: plan.argv, program: null };
     return { ...own, argv: plan.argv.slice(1), program: { type: 'server', name: baseName(plan.argv[0] ?? '') } };
+  }
+
+  #userOf(user: PodUser): ContainerUser {
+    const { image, world } = this.#options;
+    const place = image.content.type === 'project' ? image.content.project.place : null;
+    return new ContainerUser(user, place, (line, path) => {
+      const { name, reason: text } = ownerDoubt(must(place?.facts, 'only a Dockerfile has lines'), line, path);
+      world.simulation.defer(() => world.simulation.onLeak({ type: 'notice', name, caller: name, text }));
+    });
   }
 
   #launch(request: Request, files: ContainerFiles, input?: () => Promise<Uint8Array | null>): Launch {
@@ -152,7 +172,7 @@ export class ContainerProcesses {
     const ownProgram = async (): Promise<OwnProgram> => {
       const { simulatedShell } = await import('./simulated-shell.ts');
       return (modules) => {
-        const shell = simulatedShell({ ...spec, args, workingDirectory }, address, modules, {
+        const shell = simulatedShell({ ...spec, args, workingDirectory, user: this.#user }, address, modules, {
           env,
           signals: container !== undefined ? 'exec' : isInit ? 'init' : 'shared',
           dialect: content.type === 'project' ? content.project.dialect : content.dialect,
@@ -192,6 +212,7 @@ export class ContainerProcesses {
     };
     this.#afterShell(() => {
       const files = this.#files.forProcess(this.#options.newCalls(), request.workingDirectory);
+      files.user = this.#userOf(request.user ?? this.#user);
       try {
         launch = this.#launch(request, files, async () => child?.read() ?? null);
         child = this.#spawn(launch, request, files, listener);
@@ -217,7 +238,7 @@ export class ContainerProcesses {
   ): ContainerProcess {
     const { world, spec, threw, newLoop, note } = this.#options;
     const process: ContainerProcess = new ContainerProcess({
-      spec,
+      spec: { ...spec, user: files.user.current },
       ...launch,
       files,
       pid,

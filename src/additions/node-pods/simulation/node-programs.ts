@@ -25,6 +25,7 @@ import type { SignalEffect } from '../../shell/interpreter/process.ts';
 import type { NetworkHost } from '../network/network.ts';
 import { warnOfDockerfile } from '../projects/container-check.ts';
 import { openProject } from '../projects/image-project.ts';
+import { verifyNonRoot } from '../projects/image-user.ts';
 import { type SimulatedImage, simulatedImageOf } from '../projects/simulated-images.ts';
 import { EventLoop, type LoopOptions } from '../simulated-nodejs/event-loop.ts';
 import { ContainerFiles } from '../simulated-nodejs/files/container-files.ts';
@@ -130,9 +131,10 @@ export class NodePrograms {
     const { volumes } = this.#world;
     if (command.type === 'setVolume') volumes.set(this.#machine, command.podUid, command.name, command.content);
     else if (command.type === 'removeVolumes') volumes.remove(command.podUid);
-    else if (command.type === 'makeFolder')
+    else if (command.type === 'makeFolder') {
+      verifyNonRoot(command.nonRootImage, this.#node.settings.images);
       this.#roots.set(command.container, { podUid: command.podUid, files: this.#filesOf(command) });
-    else if (command.type === 'removeFolder') this.#removeRoot(command.container);
+    } else if (command.type === 'removeFolder') this.#removeRoot(command.container);
     else if (command.type !== 'makeSandbox' && command.type !== 'removeSandbox') {
       this.#perform(command);
       return false;

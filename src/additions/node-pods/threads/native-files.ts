@@ -46,7 +46,7 @@ function withPlace(paths: PodPaths, args: readonly unknown[], index: number): re
   if (!found) return args;
   const place = pathToFileURL(found.host);
   place.search = uri?.search ?? '';
-  if (found.isReadOnly) place.searchParams.set('mode', 'ro');
+  if (found.isReadOnly || paths.refusal(found, 'write') !== null) place.searchParams.set('mode', 'ro');
   if (found.isOriginal) place.searchParams.set('immutable', '1');
   return args.with(index, place.search === '' ? found.host : place.href);
 }

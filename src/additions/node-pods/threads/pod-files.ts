@@ -3,8 +3,9 @@
  * call changes a file of the machine. This is not a security boundary: native code and the processes that a module
  * starts use the original calls.
  */
+
 import fs from 'node:fs';
-import { isAbsolute, join, relative, resolve } from 'node:path';
+import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { callbackify } from 'node:util';
 import { asLoader } from '../../../platform/nodejs/loader-reads.ts';
@@ -12,6 +13,7 @@ import { replace } from '../../../platform/nodejs/patch.ts';
 import { errorNumber } from '../../../platform/nodejs/sockets/socket-handles.ts';
 import { captureStack, framesOf } from '../../../platform/system/stack-frames.ts';
 import type { Access } from '../container/container-paths.ts';
+import type { FileUse } from '../container/container-user.ts';
 import { globFunctions } from '../nodejs/glob.ts';
 import { OriginalDescriptors } from './original-descriptors.ts';
 import { type MountedPath, type PodPaths, textOf } from './pod-paths.ts';
@@ -44,6 +46,14 @@ const uses: Readonly<Record<string, readonly Use[]>> = {
 const keepsLink = /^(?:l(?:stat|chmod|chown|utimes|ink)|readlink|mkdtemp\w*|rm|rmdir|unlink|rename|symlink)$/;
 /** These calls report their results in a way of their own, and return no path. */
 const returnsAtOnce = /^(?:exists|watch|watchFile|unwatchFile|openAsBlob)$/;
+
+/** Any other call that changes a path writes to it. */
+const fileUses: readonly (readonly [calls: RegExp, use: FileUse])[] = [
+  [/^(?:mkd|symlink|link)/, 'create'],
+  [/^(?:rm|unlink|rename)/, 'unlink'],
+  [/^l?ch(?:mod|own)$/, 'attributes'],
+];
+const reasons = { EROFS: 'read-only file system', EACCES: 'permission denied', EPERM: 'operation not permitted' };
 
 /** Changes `node:fs` for this thread. The caller must then call `publishPatches`. */
 export function confineFiles(paths: PodPaths): void {
@@ -79,7 +89,9 @@ function redirect(own: Call, name: string, style: Style, paths: PodPaths, descri
     const found = (uses[name] ?? []).map((_, index) => findArgument(paths, name, index, args, isOfLoader));
     const passed = args.map((each, index) => (found[index]?.isMoved ? found[index].host : each));
     const refused = found.find((each, index) => each?.isReadOnly && isWrite(name, index, args, each));
-    if (refused) return fail(readOnlyError(name, refused.given), style, args);
+    if (refused) return fail(fileError('EROFS', name, refused.given), style, args);
+    const denial = denialOf(paths, name, args, found);
+    if (denial !== null) return fail(denial, style, args);
     // It passes the path on to `open`, which must find the same file.
     if (name === 'readFile' && found[0]?.isOriginal) return asLoader(() => own.apply(this, passed))();
     const isAsGiven = name !== 'open' && found.every((each) => !each?.isMoved);
@@ -213,7 +225,31 @@ function changes(name: string, index: number, [, options]: readonly unknown[]): 
   return typeof flags === 'string' && /[wa+]/.test(flags);
 }
 
-function readOnlyError(syscall: string, path: string): Error {
-  const error = new Error(`EROFS: read-only file system, ${syscall} '${path}'`);
-  return Object.assign(error, { errno: errorNumber('EROFS'), code: 'EROFS', syscall, path });
+/** Returns the error for a change that the user of the container may not make. */
+function denialOf(
+  paths: PodPaths,
+  name: string,
+  args: readonly unknown[],
+  found: readonly (MountedPath | null)[],
+): Error | null {
+  const asksToWrite = name === 'access' && (Number(args[1]) & fs.constants.W_OK) !== 0;
+  for (const [index, each] of found.entries()) {
+    if (each === null || !(asksToWrite || changes(name, index, args))) continue;
+    const use = fileUses.find(([names]) => names.test(name))?.[1] ?? 'write';
+    const code = paths.refusal(each, use);
+    const needed = name === 'access' ? each.given : dirname(each.given);
+    // The call itself reports a path that does not exist.
+    if (
+      code !== null &&
+      (/^(?:mkdir|cp)$/.test(name) || fs.existsSync(needed)) &&
+      (asksToWrite || isWrite(name, index, args, each))
+    )
+      return fileError(code, /File$/.test(name) ? 'open' : name, each.given);
+  }
+  return null;
+}
+
+function fileError(code: keyof typeof reasons, syscall: string, path: string): Error {
+  const error = new Error(`${code}: ${reasons[code]}, ${syscall} '${path}'`);
+  return Object.assign(error, { errno: errorNumber(code), code, syscall, path });
 }

@@ -2,6 +2,7 @@
  * Translates between the paths that the module of a container uses and those of the machine. A path leads to a volume,
  * to the image (`image-folders.ts`), or else into the root folder of the container, which its shell uses too.
  */
+
 import fs from 'node:fs';
 import { devNull } from 'node:os';
 import { basename, dirname, isAbsolute, join, posix, relative, resolve, sep } from 'node:path';
@@ -20,6 +21,7 @@ import { ContainerPath, mountAt } from '../../../platform/system/container-path.
 import { nameInContainer } from '../../../platform/system/file-names.ts';
 import { linksMax } from '../../containers/programs/limits.ts';
 import { type Access, isWritableInRoot } from '../container/container-paths.ts';
+import { ContainerUser, type FileUse } from '../container/container-user.ts';
 import { isOmitted } from '../projects/omitted-paths.ts';
 import { ImageFolders } from './image-folders.ts';
 
@@ -60,6 +62,7 @@ const systemFiles = /^\/(?:(?:usr\/(?:local\/)?)?(?:s?bin|lib\w*)|etc\/ssl\/cert
 
 export class PodPaths {
   workingDirectory: string;
+  readonly user: ContainerUser;
   readonly #main: string;
   readonly #root: string;
   /** The root folder, also without symbolic links. */
@@ -73,13 +76,14 @@ export class PodPaths {
   /** The folders of the volumes on the machine, also without symbolic links. */
   readonly #sources: readonly (readonly [string, Mount])[];
 
-  constructor({ mounts, root, node, onlyWritableFile, workingDirectory }: ContainerStartup, moduleUrl: string) {
+  constructor({ mounts, root, node, onlyWritableFile, workingDirectory, user }: ContainerStartup, moduleUrl: string) {
     const real = (path: string): string => (existsSync(path) ? realpathSync(path) : path);
     this.#main = real(textOf(new URL(moduleUrl)));
     this.#root = root;
     this.#roots = [root, real(root)];
     this.#onlyWritableFile = onlyWritableFile;
     this.#project = node?.project ?? null;
+    this.user = new ContainerUser(user, this.#project);
     this.#image = new ImageFolders(root, this.#project);
     this.workingDirectory = this.#project?.workingDirectory ?? resolve('/', workingDirectory);
     this.#mounts = mounts.map((mount) => ({
@@ -113,6 +117,11 @@ export class PodPaths {
     const isMoved = host !== whole || !isAbsolute(given);
     const isThroughAlias = !passedOn && this.#withoutAlias(whole) !== whole;
     return { given, host: host + end, isMoved, isThroughAlias, ...place };
+  }
+
+  /** Returns the error code if the user may not change what `find` has found, or null. */
+  refusal({ host }: MountedPath, use: FileUse): ReturnType<ContainerUser['refusal']> {
+    return this.mountedAt(host).length > 0 ? null : this.user.refusal(this.show(host), use);
   }
 
   /** Returns where the loader finds an absolute path. An unchanged module of the project has only one instance. */

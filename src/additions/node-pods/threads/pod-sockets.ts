@@ -49,6 +49,7 @@ export function confineUnixSockets(paths: PodPaths, address: string): void {
     if (namespace.test(path)) return bind.call(this, inPod(path));
     const found = paths.find(path, { access: 'writes', follows: false });
     if (found === null || found.isReadOnly) return errorNumber(found === null ? 'EINVAL' : 'EROFS');
+    if (paths.refusal(found, 'create') !== null) return errorNumber('EACCES');
     const error = withShortPath(found.host, (short) => bind.call(this, short));
     if (error === 0) bound.set(this, found.host);
     return error;

@@ -105,6 +105,9 @@ function showMachine(startup: ContainerStartup, moduleUrl: string, ports: PortTa
   confineUnixSockets(paths, startup.address);
   loadFromVolumes(paths);
   keepOwnTimeZone();
+  for (const [name, value] of Object.entries(paths.user.processMembers()))
+    redefine(process, name, { value, writable: true, enumerable: true });
+  replace(os, 'userInfo', paths.user.userInfo as typeof os.userInfo);
   replace(os, 'hostname', () => startup.hostname);
   replace(os, 'homedir', () => process.env['HOME'] ?? '/root');
   replace(os, 'tmpdir', () => process.env['TMPDIR']?.replace(/(?<=.)\/$/, '') || '/tmp');

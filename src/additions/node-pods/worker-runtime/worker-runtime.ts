@@ -29,10 +29,11 @@ import { startWithTerminal } from '../../containers/programs/terminal-program.ts
 import { warnOfDockerfile } from '../projects/container-check.ts';
 import type { OpenProject } from '../projects/dockerfile-project.ts';
 import { openProject } from '../projects/image-project.ts';
+import { verifyNonRoot } from '../projects/image-user.ts';
 import { WorkerChildren } from './worker-children.ts';
 import { type StartThread, WorkerProcesses } from './worker-processes.ts';
 import { type ThreadListener, WorkerProgram } from './worker-program.ts';
-import { inProject, inPulledImage, moduleInProject, type WorkerStart } from './worker-start.ts';
+import { addImageFiles, inProject, inPulledImage, moduleInProject, type WorkerStart } from './worker-start.ts';
 
 /** What the threads of one program have in common. */
 interface ThreadPlace {
@@ -82,8 +83,17 @@ export class WorkerRuntime implements ProgramRuntime {
     this.#node.ports.close(sandbox);
   }
 
-  async makeFolder({ container, podUid, imageId, mounts, files, workingDirectory = '' }: MakeFolder): Promise<void> {
-    const { folders } = this.#node;
+  async makeFolder({
+    container,
+    podUid,
+    imageId,
+    mounts,
+    files,
+    workingDirectory = '',
+    nonRootImage,
+  }: MakeFolder): Promise<void> {
+    const { folders, settings } = this.#node;
+    verifyNonRoot(nonRootImage, settings.images);
     await folders.addImages(podUid, mounts, (mounted, folder) => this.#writeImage(mounted, folder));
     const image = this.#images.find(imageId);
     if (image !== undefined) {
@@ -135,7 +145,7 @@ export class WorkerRuntime implements ProgramRuntime {
       const started = moduleInProject(start.project, child.program, child, folders.mounts(container), true);
       return this.#startThread(
         { ...place, spec: { ...spec, stdin: true }, id: `${program}/${child.pid}/` },
-        started,
+        { user: child.user ?? first.user, ...started },
         own,
       );
     };
@@ -147,10 +157,10 @@ export class WorkerRuntime implements ProgramRuntime {
 
   #startThread(
     { spec, config, workingDirectory, id }: ThreadPlace,
-    { start, argv, env, node, stopSignal = 'SIGTERM' }: WorkerStart,
+    { start, argv, env, node, stopSignal = 'SIGTERM', user = spec.user }: WorkerStart,
     listener: ThreadListener,
   ): WorkerProgram {
-    const { container, podUid, hostname, address, stdin, tty, user } = spec;
+    const { container, podUid, hostname, address, stdin, tty } = spec;
     const { folders, routes, connections, boundAddress, name } = this.#node;
     const { nameServer, apiService, servesEtcd = false, shares, networks = [] } = this.#node.settings;
     const root = folders.root(container);
@@ -250,6 +260,7 @@ export class WorkerRuntime implements ProgramRuntime {
     );
     if (opened.config !== null) this.#projectOf.set(container, opened);
     warnOfDockerfile(opened, spec);
+    addImageFiles(opened.project, root);
     const { hasContainerSignals = false } = this.#node.settings;
     return inProject(opened, spec, mounts, !hasContainerSignals ? 'gentle' : spec.sharesProcesses ? 'shared' : 'init');
   }

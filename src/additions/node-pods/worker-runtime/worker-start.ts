@@ -2,8 +2,9 @@
  * Turns the command of a `worker` container into the data that its worker thread needs to start a module as the `node`
  * command would.
  */
-import { existsSync } from 'node:fs';
-import { posix } from 'node:path';
+
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, posix } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type {
   ChildRequest,
@@ -12,8 +13,9 @@ import type {
   NodeStartup,
   ShellStartup,
 } from '../../../kubernetes/ports/container-thread.ts';
+import type { PodUser } from '../../../kubernetes/ports/image-facts.ts';
 import type { ProgramSpec } from '../../../kubernetes/ports/programs-port.ts';
-import { withoutAlias } from '../../../platform/nodejs/project-paths.ts';
+import { asShellPath, isWithin, withoutAlias } from '../../../platform/nodejs/project-paths.ts';
 import {
   ContainerPath,
   type MountPoint,
@@ -22,15 +24,19 @@ import {
 } from '../../../platform/system/container-path.ts';
 import type { NodeOptions, Variables } from '../../containers/images/node-options.ts';
 import type { ImageStart } from '../../containers/programs/image-launch.ts';
+import { imageFilesOf } from '../container/image-files.ts';
 import type { OpenProject } from '../projects/dockerfile-project.ts';
 import { checkedLaunch, checkedOptions, planContainer, startOfModule } from '../projects/image-project.ts';
 import { machinePathsOf, readIfFile } from '../projects/project-view.ts';
+import { ProjectLayer } from '../threads/project-layer.ts';
 
 export interface WorkerStart extends ImageStart {
   readonly env: Variables;
   readonly node?: NodeStartup;
   /** Default: SIGTERM. */
   readonly stopSignal?: string;
+  /** Default: that of the security context. */
+  readonly user?: PodUser | undefined;
 }
 
 interface Root {
@@ -50,7 +56,7 @@ export function inProject(
   const onMachine = machinePathsOf(project.place, mounts.map(withPathAsText));
   const plan = planContainer(opened, spec, (path) => readIfFile(onMachine(path)));
   const launch = checkedLaunch(plan);
-  const { env, stopSignal } = plan;
+  const { env, stopSignal, user } = plan;
   if (launch.type === 'command')
     return {
       start: { type: 'shell', project, env, stopSignal, signals },
@@ -58,9 +64,22 @@ export function inProject(
       startError: '',
       env: {},
       stopSignal,
+      user,
     };
   const own = { args: launch.args, env, workingDirectory: project.place.workingDirectory, isInit: signals === 'init' };
-  return { stopSignal, ...moduleInProject(project, launch, own, mounts, false) };
+  return { stopSignal, user, ...moduleInProject(project, launch, own, mounts, false) };
+}
+
+/** Creates the folders and files that only the Dockerfile has, in the container's root or its layer over the project. */
+export function addImageFiles({ place, mounts }: ContainerProject, root: string): void {
+  const layer = new ProjectLayer(place, root);
+  for (const { path, text, mode } of imageFilesOf(place)?.additions(mounts) ?? []) {
+    const isOfProject = isWithin(path, place.folder);
+    if (text === undefined && isOfProject && existsSync(layer.locate(path, 'reads'))) continue;
+    const host = isOfProject ? layer.locate(path, 'writes') : ContainerPath.of(asShellPath(path)).below(root);
+    mkdirSync(text === undefined ? host : dirname(host), { recursive: true });
+    if (text !== undefined) writeFileSync(host, text, { mode: mode | 0o600 });
+  }
 }
 
 /** Throws an error with a message for users. */

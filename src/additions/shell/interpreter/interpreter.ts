@@ -123,7 +123,7 @@ export class Interpreter implements Expander, Shell {
   }
 
   subshell(streams: Streams): Interpreter {
-    const state = Object.assign(this.state.copy(), { ownProcess: this.machine.tasks.fork() });
+    const state = Object.assign(this.state.copy(), { ownProcess: this.machine.tasks.fork(this.state.ownProcess) });
     const copy = new Interpreter(state, this.machine, streams, this.#depth + 1);
     copy.#isTested = this.#isTested;
     return copy;
@@ -384,7 +384,7 @@ export class Interpreter implements Expander, Shell {
     const env = { ...state.environment(), ...extra };
     const ownProcess = isExec
       ? Object.assign(state.ownProcess, { handler: null, program: 'tool' })
-      : machine.tasks.fork();
+      : machine.tasks.fork(state.ownProcess);
     const run: ToolCall['run'] = (inner, streams, more, placement) =>
       this.#runInner(inner, streams, { ...extra, ...more }, placement);
     const newShell: ToolCall['newShell'] = (own, streams) => new Interpreter(own, machine, streams);
@@ -427,6 +427,7 @@ export class Interpreter implements Expander, Shell {
     { ownProcess, folder }: Placement = {},
   ): Task<number> {
     const copy = this.subshell({ stdin: streams.stdin, stdout: streams.stdout, stderr: streams.stderr });
+    if (ownProcess !== undefined) ownProcess.user ??= copy.state.ownProcess.user;
     if (ownProcess !== undefined) copy.state.ownProcess = ownProcess;
     if (folder !== undefined) copy.state.files = copy.state.files.at(folder);
     for (const [key, value] of Object.entries(env)) {

@@ -3,6 +3,7 @@
  * but wraps a task (the generator that runs a command), so that a signal can end the task. Models signal(7) and
  * pid_namespaces(7).
  */
+import type { ShellUser } from './shell-user.ts';
 import type { Task, Wait } from './tasks.ts';
 
 /** The outcome of a signal in the process that has finally received it. */
@@ -34,6 +35,8 @@ export class Process {
   /** The handler of its current program. It returns null for a signal that has its default effect. */
   handler: ((signal: string) => SignalEffect | null) | null = null;
   program: 'shell' | 'tool' | 'external' = 'tool';
+  /** Undefined for the user of the container. */
+  user: ShellUser | undefined;
   readonly #table: Map<number, Process>;
   #exitCode: number | null = null;
 

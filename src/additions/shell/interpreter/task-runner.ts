@@ -62,9 +62,9 @@ export class Tasks {
     return false;
   }
 
-  fork(): Process {
+  fork(parent?: Process): Process {
     this.#lastPid += 1;
-    return new Process(this.#lastPid, this.processes);
+    return Object.assign(new Process(this.#lastPid, this.processes), { user: parent?.user });
   }
 
   /** Ends all tasks. */

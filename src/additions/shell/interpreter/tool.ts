@@ -9,18 +9,11 @@ import { readBytesMax } from './limits.ts';
 import type { CommandMemory } from './memory.ts';
 import type { Process } from './process.ts';
 import type { Dialect, ShellState } from './shell-state.ts';
+import type { ShellUser } from './shell-user.ts';
 import { BrokenPipe, type Reader, type Streams, sourceOf, type Writer, writerTo } from './streams.ts';
 import type { Script } from './syntax.ts';
 import type { Tasks } from './task-runner.ts';
 import type { Task } from './tasks.ts';
-
-/** The user of a container, as its security context names it. */
-export interface ShellUser {
-  readonly uid: number;
-  readonly gid: number;
-  /** Additional groups. */
-  readonly groups: readonly number[];
-}
 
 export const rootUser: ShellUser = { uid: 0, gid: 0, groups: [] };
 

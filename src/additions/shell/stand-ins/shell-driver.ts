@@ -8,10 +8,11 @@ import { setImmediate as turn } from 'node:timers/promises';
 import type { WallMs } from '../../../base/brand.ts';
 import type { Container } from '../../node-pods/container/container.ts';
 import { exitCodeOf } from '../interpreter/sh.ts';
+import { type ShellUser } from '../interpreter/shell-user.ts';
 import { Source, type Streams, writerTo } from '../interpreter/streams.ts';
 import { Tasks } from '../interpreter/task-runner.ts';
 import { type Task } from '../interpreter/tasks.ts';
-import { Interrupted, type Machine, type ShellUser, type Tool } from '../interpreter/tool.ts';
+import { Interrupted, type Machine, type Tool } from '../interpreter/tool.ts';
 import { type AsyncTool, asTask, type ToolHost } from './async-tool.ts';
 import { ConditionVariable } from './condition-variable.ts';
 

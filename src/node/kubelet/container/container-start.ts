@@ -7,6 +7,7 @@
 
 import { assert } from '../../../base/assert.ts';
 import { goDuration } from '../../../base/go-duration.ts';
+import { isNonRootProblem } from '../../../kubernetes/ports/image-facts.ts';
 import { type MountedImage, pullTimeoutMs } from '../../../kubernetes/protocol/runtime.ts';
 import { notSimulatedPartOf, type PodScope } from '../context/pod-context.ts';
 import type { SyncPass } from '../context/sync-pass.ts';
@@ -30,7 +31,7 @@ export function advanceStart(record: ContainerRecord, scope: PodScope, pass: Syn
   const settings = settingsOf(record.spec, scope);
   // The pod is synced again when the objects that the container names are known, and when its volumes are set up.
   if (settings.type === 'waiting' || !scope.hasVolumes || awaitsPullSecrets(record, scope)) return;
-  const isWanting = record.waiting?.reason === configErrorReason;
+  const isWanting = record.waiting?.reason === configErrorReason && !isNonRootProblem(record.waiting.message ?? '');
   if (isWanting && settings.type === 'made' && fileKeysOf(record.spec).length === 0) {
     // The object or the value that was missing is there now.
     record.retryAtMs = 0;
@@ -117,6 +118,11 @@ function create(record: ContainerRecord, parts: FoundParts, scope: PodScope, pas
       // pod would otherwise stay down after the fault has ended.
       record.waiting = { reason: 'CreateContainerError', message: reply.message };
       retryLater(record, scope, later);
+      return;
+    }
+    if (reply.type === 'failed' && isNonRootProblem(reply.message)) {
+      const label = `pod: "${formatPod(scope.pod)}", container: ${record.spec.name}`;
+      configFailed(record, scope, `${reply.message} (${label})`, later);
       return;
     }
     if (instance?.state === 'exited') record.crashBackoff.count(instance.sinceMs, nowMs);

@@ -2,14 +2,19 @@
  * The file system as one simulated process (the program of a pod in a simulation) sees it: its root folder with the
  * mounted volumes, and the system calls that create, rename and remove entries.
  */
+
 import { isAbsolute, resolve } from 'node:path';
-import { utf8Text } from '../../../../base/bytes.ts';
+import { utf8, utf8Text } from '../../../../base/bytes.ts';
 import type { ProjectPlace } from '../../../../kubernetes/ports/container-thread.ts';
 import { foldersAround, isWithin, withoutAlias } from '../../../../platform/nodejs/project-paths.ts';
+import { unscoped } from '../../../../platform/nodejs/scopes/scope.ts';
 import { addLink, type FolderInode, holds, type Inode } from '../../../../runtime/sim/disk/inode.ts';
 import type { SystemCalls } from '../../../../runtime/sim/disk/system-calls.ts';
 import { Volume } from '../../../../runtime/sim/disk/volume.ts';
-import { makeFolders, ProjectFiles, partsOf } from './project-files.ts';
+import { rootUser } from '../../../shell/interpreter/tool.ts';
+import { ContainerUser, type FileUse } from '../../container/container-user.ts';
+import { imageFilesOf } from '../../container/image-files.ts';
+import { makeFolders, ProjectFiles, partsOf, putFile } from './project-files.ts';
 import { currentFolderOf } from './projected-files.ts';
 
 interface Mounted {
@@ -39,6 +44,7 @@ export class ContainerFiles {
   workingDirectory = '/';
   isRootReadOnly = false;
   umask = 0o022;
+  user = new ContainerUser(rootUser, null);
   readonly calls: SystemCalls;
   readonly #root: Volume;
   /** By path. */
@@ -77,6 +83,7 @@ export class ContainerFiles {
     const files = new ContainerFiles(calls, this.#nowMs, this);
     files.#project = this.#project;
     files.#place = this.#place;
+    files.user = this.user;
     return Object.assign(files, { workingDirectory: resolve(workingDirectory), isRootReadOnly: this.isRootReadOnly });
   }
 
@@ -104,6 +111,10 @@ export class ContainerFiles {
     this.#place = place;
     for (const path of foldersAround(folder))
       this.#wayToProject.set(keyOf(path), makeFolders(this.root, partsOf(path)));
+    for (const { path, text, mode } of unscoped(() => imageFilesOf(place)?.additions(mounts.map(([at]) => at))) ?? []) {
+      if (text === undefined) makeFolders(this.root, partsOf(path));
+      else putFile(this.root, path, utf8(text), 0, mode);
+    }
     this.enter(workingDirectory);
   }
 
@@ -197,14 +208,15 @@ export class ContainerFiles {
   add(at: Located, node: Inode): Found {
     if (at.node !== undefined) throw new Errno('EEXIST');
     if (node.device !== at.folder.device) throw new Errno('EXDEV');
+    const volume = this.writable(at, 'create');
     // A folder needs a block, while an empty file only needs an inode.
-    if (node.type === 'folder' && this.calls.isFull(writable(at))) throw new Errno('ENOSPC');
-    this.calls.link(writable(at), { type: 'create', path: at.path }, [[at.folder, at.name, node]]);
+    if (node.type === 'folder' && this.calls.isFull(volume)) throw new Errno('ENOSPC');
+    this.calls.link(volume, { type: 'create', path: at.path }, [[at.folder, at.name, node]]);
     return { ...at, node };
   }
 
   remove(at: Found, isFolder: boolean): void {
-    const volume = writable(at);
+    const volume = this.writable(at, 'unlink');
     this.#checkReplaceable(at, isFolder);
     this.calls.link(volume, { type: 'delete', path: at.path }, [[at.folder, at.name, undefined]]);
   }
@@ -215,11 +227,19 @@ export class ContainerFiles {
     if (this.#mounts.has(from.path)) throw new Errno('EBUSY');
     if (holds(from.node, to.folder)) throw new Errno('EINVAL');
     this.#checkReplaceable(to, from.node.type === 'folder');
-    writable(from);
-    this.calls.link(writable(to), { type: 'rename', path: `${from.path} to ${to.path}` }, [
+    this.writable(from, 'unlink');
+    this.calls.link(this.writable(to, 'unlink'), { type: 'rename', path: `${from.path} to ${to.path}` }, [
       [from.folder, from.name, undefined],
       [to.folder, to.name, from.node],
     ]);
+  }
+
+  /** Returns the volume of a path, if the process may change it. */
+  writable({ volume, isReadOnly, path }: Located, use: FileUse): Volume {
+    if (isReadOnly) throw new Errno('EROFS');
+    const code = volume === this.#root ? unscoped(() => this.user.refusal(path, use)) : null;
+    if (code !== null) throw new Errno(code);
+    return volume;
   }
 
   #attach(path: string, mounted: Mounted & { readonly node: Inode }): void {
@@ -267,9 +287,4 @@ export class ContainerFiles {
 
 function keyOf(path: string): string {
   return `/${partsOf(path).join('/')}`;
-}
-
-export function writable({ volume, isReadOnly }: Mounted): Volume {
-  if (isReadOnly) throw new Errno('EROFS');
-  return volume;
 }

@@ -5,7 +5,7 @@
 import { constants } from 'node:fs';
 import type { FileInode } from '../../../../runtime/sim/disk/inode.ts';
 import type { SyncOptions } from '../../../../runtime/sim/disk/volume.ts';
-import { type ContainerFiles, Errno, type Found, writable } from './container-files.ts';
+import { type ContainerFiles, Errno, type Found } from './container-files.ts';
 
 interface OpenFile extends Found {
   readonly flags: number;
@@ -57,7 +57,7 @@ export class Descriptors {
     const hasTruncated = Boolean(flags & (O_WRONLY | O_RDWR) && flags & O_TRUNC && !mustCreate);
     if (flags & (O_WRONLY | O_RDWR)) {
       const file = fileOf(found);
-      writable(found);
+      if (!mustCreate) this.#files.writable(found, 'write');
       if (hasTruncated) this.#files.calls.truncate(file, 0);
     }
     this.#last += 1;

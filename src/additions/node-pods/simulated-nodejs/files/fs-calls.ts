@@ -5,7 +5,7 @@
 import { constants, type Dirent, type Stats } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Attributes } from '../../../../runtime/sim/disk/inode.ts';
-import { type ContainerFiles, Errno, type Found, writable } from './container-files.ts';
+import { type ContainerFiles, Errno, type Found } from './container-files.ts';
 import type { Descriptors } from './descriptors.ts';
 import { Directory } from './directory.ts';
 import {
@@ -115,7 +115,7 @@ export class FsCalls {
 
   access(path: unknown, mode = 0): void {
     const found = this.#find(path);
-    if (mode & constants.W_OK) writable(found);
+    if (mode & constants.W_OK) this.#files.writable(found, 'write');
   }
 
   chmod(target: unknown, mode: Mode): void {
@@ -238,7 +238,7 @@ export class FsCalls {
 
   #change(target: unknown, attributes: Partial<Attributes>, follows = true): void {
     const found = this.#find(target, follows);
-    writable(found);
+    this.#files.writable(found, 'modifiedAtMs' in attributes ? 'write' : 'attributes');
     this.#files.calls.setAttributes(found, attributes);
   }
 

@@ -58,9 +58,18 @@ export class ImageFiles {
     });
   }
 
-  /** Returns the content of a file that the Dockerfile writes, by its path without the alias. */
-  textAt(path: string): string | undefined {
-    return this.named.find((file) => file.path === path && file.text !== undefined)?.text;
+  /** Returns the folders and files that a container gets from the Dockerfile, unless one of its `mounts` hides them. */
+  additions(mounts: readonly string[]): readonly NamedFile[] {
+    const volumes = mounts.map((mount) => withoutAlias(resolve(mount), this.#place));
+    return this.named.filter(
+      ({ path, imagePath, isFolder, origin, text }) =>
+        (isFolder ? origin === 'dockerfile' : text !== undefined) &&
+        !/^\/etc\/(?:passwd|group|hosts|hostname|resolv\.conf)$/.test(imagePath) &&
+        !volumes.some(
+          (volume) =>
+            isWithin(path, volume) && !(isWithin(path, this.#place.folder) && isWithin(this.#place.folder, volume)),
+        ),
+    );
   }
 
   entryAt(imagePath: string): ImageEntry | null {
