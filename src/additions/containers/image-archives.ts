@@ -1,8 +1,10 @@
 /** Copies images between archives and registries, builds images, and lists a registry. Imported on first use. */
+
 import { join, resolve } from 'node:path';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import type { Credential, PushedImage } from '../../node/images/content.ts';
 import { parseReference } from '../../node/images/reference.ts';
+import { dockerfileIn } from '../node-pods/projects/dockerfile-project.ts';
 import { BuildCommandError, type OutputListener } from './image-builds/build-containers.ts';
 import { buildImage } from './image-builds/image-build.ts';
 import { endpointOf, listRegistry, loadArchive } from './image-store/archive-load.ts';
@@ -59,7 +61,7 @@ export async function buildFolder(
 ): Promise<PushedImage> {
   const { reference, credentials } = destinationOfImage(own?.registry ?? null, asked.image, own?.owner ?? null);
   const directory = resolve(asked.directory);
-  const dockerfile = resolve(asked.dockerfile ?? join(directory, 'Dockerfile'));
+  const dockerfile = resolve(asked.dockerfile ?? dockerfileIn(directory) ?? join(directory, 'Dockerfile'));
   const request = { ...asked, directory, dockerfile, registry: own?.registry ?? null, cacheFolder, output };
   const imageId = await buildImage(reference, request, credentials);
   const { registry, repository, tag } = reference;

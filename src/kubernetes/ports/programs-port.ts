@@ -34,7 +34,7 @@ export interface ContainerPrivileges {
   readonly appArmor?: SecurityProfile;
 }
 
-/** The user that a worker container appears to run as. Files still belong to root. */
+/** The user that a worker container runs as. */
 export interface ProgramUser {
   readonly uid: number;
   readonly gid: number;

@@ -20,6 +20,7 @@ const tries = (...calls: readonly string[]): string => `const fs = require('node
   console.log(process.getuid() + ':' + process.getgid(), ...[${calls.map((call) => `() => ${call}`).join()}].map(outcomeOf));`;
 const writes = (...paths: readonly string[]): string =>
   tries(...paths.map((path) => `fs.writeFileSync('${path}', '')`));
+const ownName = { path: 'name', fieldRef: { fieldPath: 'metadata.name' } };
 const start = 'CMD ["node", "try.js"]';
 const stages = docker(
   'FROM scratch AS none',
@@ -91,6 +92,25 @@ export const dockerfileCases: Readonly<Record<string, RepositoryCase>> = {
       volumes: [{ name: 'data', emptyDir: {} }],
     },
     log: '77:0 EACCES ok ok ok\n[ 0, 3000 ] /\n',
+  },
+  ...Object.fromEntries(
+    [{}, { fsGroup: 5 }].map((securityContext, index) => [
+      `a private file of a volume is ${index === 0 ? 'not readable without' : 'readable with'} fsGroup`,
+      {
+        files: { Dockerfile: docker('USER node', start), 'try.js': tries("fs.readFileSync('/own/name')") },
+        container: { volumeMounts: [{ name: 'own', mountPath: '/own' }] },
+        pod: { securityContext, volumes: [{ name: 'own', downwardAPI: { defaultMode: 0o400, items: [ownName] } }] },
+        log: `1000:1000 ${index === 0 ? 'EACCES' : 'ok'}\n`,
+      },
+    ]),
+  ),
+  'an image without WORKDIR has its files and folders at the root': {
+    files: {
+      Dockerfile:
+        'FROM node\nCOPY . .\nRUN mkdir /data && chown node /data\nCOPY <<A /run.sh\nnode try.js\nA\nUSER node\nCMD sh /run.sh',
+      'try.js': writes('/data/a', 'data/b', 'a'),
+    },
+    log: '1000:1000 ok ok EACCES\n',
   },
   'a user that the image lacks does not start': {
     files: { Dockerfile: docker('USER web') },

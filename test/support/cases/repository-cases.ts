@@ -149,7 +149,7 @@ const repositoryCases: Readonly<Record<string, RepositoryCase>> = {
         'CMD ["node", "read.js"]',
       ),
       'ops/docker-entrypoint.sh':
-        '#!/usr/bin/env bash\nset -euo pipefail\nrm server.js\nnode write.js\necho "$(cat made.txt) $(node migrate.js)" > made.txt\nexec gosu node "$@"',
+        '#!/usr/bin/env bash\nset -euo pipefail\nrm server.js\nnode write.js\necho "$(cat made.txt) $(node migrate.js)" > made.txt\nchown node .\nexec gosu node "$@"',
       'write.js': "require('node:fs').writeFileSync('made.txt', 'first');",
       'read.js': `require('node:fs').writeFileSync('other.txt', ''); ${reads('made.txt')} ${reads('package.json')}`,
     },

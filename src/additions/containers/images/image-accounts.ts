@@ -2,9 +2,10 @@
  * Follows the commands of a Dockerfile that add and change users and groups. Models `adduser` and `addgroup` of Debian
  * and BusyBox, and `useradd`, `groupadd`, `usermod`, `groupmod` and `userdel` of shadow-utils.
  */
-import type { Accounts, FileOwner } from '../../../kubernetes/ports/image-facts.ts';
+import type { Accounts, FileOwner, PodUser } from '../../../kubernetes/ports/image-facts.ts';
 import { type Options, optionTable, readOptions } from '../../shell/interpreter/options.ts';
 import { UsageError } from '../../shell/interpreter/tool.ts';
+import { baseImageOf } from './base-images.ts';
 
 type User = Accounts['users'][number];
 
@@ -62,6 +63,21 @@ export function withAccount(accounts: Accounts, text: string): Accounts {
   const [user = '', group = ''] = text.split(':');
   const added = user === '' || uidOf(accounts, user) !== undefined ? accounts : useradd(accounts, [user]).accounts;
   return group === '' || gidOf(added, group) !== undefined ? added : addgroup(added, [group]).accounts;
+}
+
+/** Finds `USER[:GROUP]` with its further groups. Returns null if the image is known to lack a name. */
+export function userNamed(given: Accounts | undefined, text: string): PodUser | null {
+  const known = given ?? { ...baseImageOf('node', '').accounts, isComplete: false };
+  const accounts = known.isComplete ? known : withAccount(known, text);
+  const owner = ownerOf(accounts, text);
+  if (owner === null) return null;
+  const name = text.includes(':') ? undefined : accounts.users.find(({ uid }) => uid === owner.uid)?.name;
+  const groups = accounts.groups.filter(({ members }) => members.includes(name ?? '')).map(({ gid }) => gid);
+  return { groups, accounts, ...owner };
+}
+
+export function homeOf({ uid, accounts }: PodUser): string {
+  return accounts === undefined ? '/root' : (accounts.users.find((user) => user.uid === uid)?.home ?? '/');
 }
 
 function numberOf(text: string | undefined): number | undefined {

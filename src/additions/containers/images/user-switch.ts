@@ -1,24 +1,7 @@
 /** Emulates `gosu` and `su-exec`, with which the entry point of a `worker` container gives up root. */
-import type { Accounts, PodUser } from '../../../kubernetes/ports/image-facts.ts';
 import type { Tool } from '../../shell/interpreter/tool.ts';
 import { findTool } from '../../shell/interpreter/tools/index.ts';
-import { baseImageOf } from './base-images.ts';
-import { ownerOf, withAccount } from './image-accounts.ts';
-
-/** Finds `USER[:GROUP]` with its further groups. Returns null if the image is known to lack a name. */
-export function userNamed(given: Accounts | undefined, text: string): PodUser | null {
-  const known = given ?? { ...baseImageOf('node', '').accounts, isComplete: false };
-  const accounts = known.isComplete ? known : withAccount(known, text);
-  const owner = ownerOf(accounts, text);
-  if (owner === null) return null;
-  const name = text.includes(':') ? undefined : accounts.users.find(({ uid }) => uid === owner.uid)?.name;
-  const groups = accounts.groups.filter(({ members }) => members.includes(name ?? '')).map(({ gid }) => gid);
-  return { groups, accounts, ...owner };
-}
-
-export function homeOf({ uid, accounts }: PodUser): string {
-  return accounts === undefined ? '/root' : (accounts.users.find((user) => user.uid === uid)?.home ?? '/');
-}
+import { homeOf, userNamed } from './image-accounts.ts';
 
 /**
  * Returns the two launchers. The shell keeps no owners, so its `chown` and the like are wrapped to tell the new user

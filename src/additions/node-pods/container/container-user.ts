@@ -1,14 +1,13 @@
 /**
  * The user of a process in a `worker` container, on a thread and in simulation: what Node.js reports about it, and which
- * files of its image it may change, by the owners and modes that the Dockerfile states. Volumes are not its subject.
+ * files of its image it may change, by the owners and modes that the Dockerfile states.
  */
 import { resolve } from 'node:path';
 import type { ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
 import type { PodUser } from '../../../kubernetes/ports/image-facts.ts';
 import { isWithin, withoutAlias } from '../../../platform/nodejs/project-paths.ts';
-import { gidOf } from '../../containers/images/image-accounts.ts';
+import { gidOf, homeOf, userNamed } from '../../containers/images/image-accounts.ts';
 import type { ImageEntry } from '../../containers/images/image-entries.ts';
-import { homeOf, userNamed } from '../../containers/images/user-switch.ts';
 import { folderName } from '../../shell/interpreter/paths.ts';
 import { type ImageFiles, imageFilesOf } from './image-files.ts';
 
@@ -54,6 +53,15 @@ export class ContainerUser {
     const isLasting = use === 'unlink' || use === 'attributes';
     if (isLasting && (isRoot || imagePaths.some((each) => files.entryAt(each) !== null))) this.#changed.add(path);
     return null;
+  }
+
+  /**
+   * Returns whether it may read a file of a ConfigMap or a Secret, which belongs to root. `fsGroup` makes that readable,
+   * and it is not told apart from other further groups.
+   */
+  mayReadProjected(modeOf: () => number): boolean {
+    const { uid, gid, groups } = this.#user;
+    return this.#place === null || uid === 0 || groups.length > 0 || (modeOf() & (gid === 0 ? 0o040 : 0o004)) !== 0;
   }
 
   /** Returns the members of `process` that are about its user. The effective user is always the real one. */

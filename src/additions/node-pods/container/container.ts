@@ -34,7 +34,7 @@ export class Container {
   readonly env: Readonly<Record<string, string>>;
   readonly hostname: string;
   /**
-   * The user and the groups from the security context of the container. The program has the permissions of the cluster.
+   * The user and the groups of the container, from its security context and its Dockerfile.
    */
   readonly user: ProgramUser;
   /**

@@ -54,7 +54,9 @@ export class ImageFiles {
     });
     this.named = this.#entries.namedPaths().flatMap((imagePath) => {
       const entry = this.entryAt(imagePath);
-      return entry === null ? [] : { imagePath, path: this.#ownPathOf(imagePath), ...entry };
+      // A project that is shown elsewhere than the image has it needs the file at both paths.
+      const paths = new Set([this.#ownPathOf(imagePath), withoutAlias(resolve(imagePath), place)]);
+      return entry === null ? [] : [...paths].map((path) => ({ imagePath, path, ...entry }));
     });
   }
 

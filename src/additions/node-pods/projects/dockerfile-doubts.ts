@@ -44,8 +44,8 @@ export function doubtsOf({ isKnown, base, steps }: DockerfileImage, place: Proje
   const guess =
     'is not known, so it is taken for the official image of Node.js: name that, or copy its instructions here';
   if (!isKnown) texts.set(base.line, `the base image ${base.image} ${guess}`);
-  for (const { editedAt, imagePath, path } of files.named) {
-    const isShown = isWithin(path, place.folder) && !imagePath.includes('/node_modules');
+  for (const { editedAt, imagePath, path, origin } of files.named) {
+    const isShown = origin === 'context' && isWithin(path, place.folder) && !imagePath.includes('/node_modules');
     if (editedAt !== undefined && (isShown || matters(imagePath)))
       texts.set(
         editedAt,

@@ -23,6 +23,7 @@ import type { ImageConfig } from '../../containers/images/manifest.ts';
 import { canBuild, namesIn } from '../../containers/images/omitted-files.ts';
 import { type BuildContext, layoutOf, type ProjectLayout } from '../../containers/images/project-layout.ts';
 import { imagePath } from '../../containers/programs/environment.ts';
+import { joinPath } from '../../shell/interpreter/paths.ts';
 import { doubtsOf, unpacksArchive } from './dockerfile-doubts.ts';
 import { isFreeFor } from './project-place.ts';
 import { manifestIn, readIfFile } from './project-view.ts';
@@ -114,9 +115,15 @@ function stageNoteOf({ names, target, stages }: DockerfileImage, file: string, i
 function factsOf(image: DockerfileImage, file: string, { root }: ProjectLayout): ImageFacts {
   const { target, named, isKnown, base } = image;
   const isComplete = !hasUnknownParts(image);
+  const volumes = Object.keys(image.config.description?.Volumes ?? {}).map(
+    (path) => ({ type: 'folder', path: joinPath('/', path), owner: rootOwner, line: 0 }) as const,
+  );
   // An unknown base can have had any folder before, with any owner.
   const ofBase = isKnown ? [] : [{ type: 'unknown', path: '/', owner: rootOwner, line: base.line } as const];
-  const stages = image.stages.map((stage, index) => [...(stage?.changes ?? []), ...(index === target ? ofBase : [])]);
+  const stages = image.stages.map((stage, index) => [
+    ...(stage?.changes ?? []),
+    ...(index === target ? [...volumes, ...ofBase] : []),
+  ]);
   const accounts = { ...image.accounts, isComplete };
   return { file, stages, target, root, accounts, hasUnknownBase: !isKnown, programs: isComplete ? named : null };
 }

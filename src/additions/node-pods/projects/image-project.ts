@@ -15,10 +15,10 @@ import type {
   ProjectPlace,
 } from '../../../kubernetes/ports/container-thread.ts';
 import type { PodUser } from '../../../kubernetes/ports/image-facts.ts';
+import { homeOf } from '../../containers/images/image-accounts.ts';
 import { commandLineOf } from '../../containers/images/launch.ts';
 import { type NodeOptions, nodeOptionsOf, type Refusal, type Variables } from '../../containers/images/node-options.ts';
 import { type ProjectLaunch, planCommand, planMappedLaunch } from '../../containers/images/project-launch.ts';
-import { homeOf } from '../../containers/images/user-switch.ts';
 import { environmentOf, imagePath } from '../../containers/programs/environment.ts';
 import { signalNamed } from '../../shell/interpreter/process.ts';
 import { isBuildable, type OpenProject, openDockerfileProject } from './dockerfile-project.ts';

@@ -1,6 +1,6 @@
 /** Decides as which user a `worker` container runs, from the USER of its Dockerfile and its security context. */
 import { nonRootProblem, type PodUser } from '../../../kubernetes/ports/image-facts.ts';
-import { userNamed } from '../../containers/images/user-switch.ts';
+import { userNamed } from '../../containers/images/image-accounts.ts';
 import { findImage } from '../../containers/programs/images.ts';
 import { isBuildable, type OpenProject, openDockerfileProject } from './dockerfile-project.ts';
 import type { ContainerCommand } from './project-place.ts';

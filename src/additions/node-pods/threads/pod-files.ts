@@ -232,6 +232,8 @@ function denialOf(
   args: readonly unknown[],
   found: readonly (MountedPath | null)[],
 ): Error | null {
+  const [first] = found;
+  if (uses[name]?.[0] === 'opens' && first && !paths.mayRead(first)) return fileError('EACCES', 'open', first.given);
   const asksToWrite = name === 'access' && (Number(args[1]) & fs.constants.W_OK) !== 0;
   for (const [index, each] of found.entries()) {
     if (each === null || !(asksToWrite || changes(name, index, args))) continue;

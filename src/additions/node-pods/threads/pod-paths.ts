@@ -19,6 +19,7 @@ import {
 } from '../../../platform/nodejs/project-paths.ts';
 import { ContainerPath, mountAt } from '../../../platform/system/container-path.ts';
 import { nameInContainer } from '../../../platform/system/file-names.ts';
+import { permissionsOf } from '../../../platform/system/files.ts';
 import { linksMax } from '../../containers/programs/limits.ts';
 import { type Access, isWritableInRoot } from '../container/container-paths.ts';
 import { ContainerUser, type FileUse } from '../container/container-user.ts';
@@ -122,6 +123,11 @@ export class PodPaths {
   /** Returns the error code if the user may not change what `find` has found, or null. */
   refusal({ host }: MountedPath, use: FileUse): ReturnType<ContainerUser['refusal']> {
     return this.mountedAt(host).length > 0 ? null : this.user.refusal(this.show(host), use);
+  }
+
+  mayRead({ host }: MountedPath): boolean {
+    const isProjected = this.#sources.some(([at, mount]) => mount.isInMemory && mount.isReadOnly && isWithin(host, at));
+    return !isProjected || this.user.mayReadProjected(() => (isFile(host) ? permissionsOf(statSync(host)) : 0o444));
   }
 
   /** Returns where the loader finds an absolute path. An unchanged module of the project has only one instance. */

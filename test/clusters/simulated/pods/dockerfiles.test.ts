@@ -45,7 +45,7 @@ test.each([
 });
 
 test('the list of obstacles says what runAsNonRoot needs', async () => {
-  expect((await stress(testOf(docker('USER node', start), { container: nonRoot }))).text).toMatch(
+  await expect(stress(testOf(docker('USER node', start), { container: nonRoot }))).rejects.toThrow(
     /1 obstacle.*set runAsUser/s,
   );
   expect((await stress(testOf(docker('USER 1000', start), { container: nonRoot }))).outcome).toBe('ok');

@@ -2,10 +2,12 @@
  * The table of file descriptors of one simulated process (the program of a pod in a simulation), with the system calls
  * that work on open files.
  */
+
 import { constants } from 'node:fs';
 import type { FileInode } from '../../../../runtime/sim/disk/inode.ts';
 import type { SyncOptions } from '../../../../runtime/sim/disk/volume.ts';
 import { type ContainerFiles, Errno, type Found } from './container-files.ts';
+import { isProjected } from './projected-files.ts';
 
 interface OpenFile extends Found {
   readonly flags: number;
@@ -54,6 +56,8 @@ export class Descriptors {
     const mustCreate = isExclusive || (flags & O_CREAT && located.node === undefined);
     const found = mustCreate ? this.#files.createFile(located, mode & ~this.#files.umask) : this.#files.find(path);
     if (flags & O_DIRECTORY && found.node.type !== 'folder') throw new Errno('ENOTDIR');
+    if (isProjected(found.volume.root) && !this.#files.user.mayReadProjected(() => found.node.mode))
+      throw new Errno('EACCES');
     const hasTruncated = Boolean(flags & (O_WRONLY | O_RDWR) && flags & O_TRUNC && !mustCreate);
     if (flags & (O_WRONLY | O_RDWR)) {
       const file = fileOf(found);

@@ -27,6 +27,10 @@ export function projectFiles(root: FolderInode, files: Files, nowMs: number): vo
   for (const name of names) if (!root.children.has(name)) addLink(root, name, nowMs, `${dataLink}/${name}`);
 }
 
+export function isProjected(root: FolderInode): boolean {
+  return written.has(root);
+}
+
 /** Returns the folder that has the current files of a volume. A `subPath` stays with it, and so sees no update. */
 export function currentFolderOf(root: FolderInode): FolderInode {
   const link: Inode | undefined = written.has(root) ? root.children.get(dataLink) : undefined;
