@@ -16,7 +16,18 @@ type Place = Pick<ProjectPlace, 'folder' | 'omissions'>;
 type State = 'placeholder' | 'copy' | 'own';
 
 /** The original functions are saved here, because the patched `node:fs` calls this file. */
-const { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } = fs;
+const { closeSync, copyFileSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, statSync, writeFileSync } =
+  fs;
+
+/** Given a path, `writeFileSync` would call the patched `open`, which asks what the container's user may do. */
+function append(path: string, text: string): void {
+  const descriptor = openSync(path, 'a');
+  try {
+    writeFileSync(descriptor, text);
+  } finally {
+    closeSync(descriptor);
+  }
+}
 
 export class ProjectLayer {
   /** Has the changes. */
@@ -63,7 +74,7 @@ export class ProjectLayer {
   #note(entry: string, state: State): void {
     const line = `${JSON.stringify([entry, state])}\n`;
     const isCurrent = this.#journalSize() === this.#journalBytes;
-    writeFileSync(this.#journal, line, { flag: 'a' });
+    append(this.#journal, line);
     if (isCurrent) this.#journalBytes += Buffer.byteLength(line);
     this.#states.set(entry, state);
   }
@@ -98,7 +109,7 @@ export class ProjectLayer {
     if (stats?.isDirectory()) mkdirSync(join(this.folder, entry), { recursive: true });
     // The loader of Node.js reads these without `node:fs`.
     else if (stats?.isFile() && basename(entry) === 'package.json') copyFileSync(original, join(this.folder, entry));
-    else if (stats?.isFile()) writeFileSync(join(this.folder, entry), '');
+    else if (stats?.isFile()) append(join(this.folder, entry), '');
     else return;
     this.#note(entry, 'placeholder');
   }
