@@ -6,9 +6,9 @@
 import type { Cluster } from '../../cluster/cluster.ts';
 import { hasFakeContainers } from '../../cluster/options/default-parts.ts';
 import { nameOf, namespaceOf } from '../../kubernetes/api/object-meta.ts';
+import { privilegesOf } from '../../kubernetes/kinds/pod/privileges.ts';
 import { containersOf } from '../../kubernetes/kinds/pod/references.ts';
 import type { Container, Pod } from '../../kubernetes/kinds/pod/types.ts';
-import { privilegesOf } from '../../node/kubelet/container/security.ts';
 import { unscoped } from '../../platform/nodejs/scopes/scope.ts';
 import { attempt } from '../common/attempt.ts';
 import { labAdditions } from '../common/lab-additions.ts';

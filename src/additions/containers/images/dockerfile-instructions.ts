@@ -4,7 +4,7 @@
  */
 
 /** How the text after the options is split. A `command` and `paths` can also be a JSON array. */
-export type ArgumentForm = 'text' | 'words' | 'pairs' | 'quotedWords' | 'command' | 'paths' | 'check' | 'instruction';
+type ArgumentForm = 'text' | 'words' | 'pairs' | 'quotedWords' | 'command' | 'paths' | 'check' | 'instruction';
 
 interface InstructionRule {
   readonly form: ArgumentForm;

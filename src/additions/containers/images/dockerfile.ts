@@ -1,6 +1,6 @@
 /**
- * Parses a Dockerfile into its instructions, without checking them or carrying them out: directives, comments, continued
- * lines, flags, arguments and here-documents. Models moby/buildkit frontend/dockerfile/parser.
+ * Parses a Dockerfile into its instructions, without checking them or carrying them out: directives, comments,
+ * continued lines, flags, arguments and here-documents. Models moby/buildkit frontend/dockerfile/parser.
  */
 import { type Heredoc, type Instruction, instructionRules } from './dockerfile-instructions.ts';
 import type { InvalidInput } from './manifest.ts';

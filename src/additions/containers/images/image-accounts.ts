@@ -105,9 +105,9 @@ function knownGid(accounts: Accounts, name: string): number {
 }
 
 function withMember(accounts: Accounts, user: string, names: readonly string[]): Accounts {
-  const gids = names.map((name) => gidOf(accounts, name));
+  const gids = new Set(names.map((name) => gidOf(accounts, name)));
   const groups = accounts.groups.map((each) =>
-    gids.includes(each.gid) ? { ...each, members: [...each.members, user] } : each,
+    gids.has(each.gid) ? { ...each, members: [...each.members, user] } : each,
   );
   return { ...accounts, groups };
 }

@@ -55,17 +55,16 @@ export class ImageEntries {
     return entry;
   }
 
-  /** Returns the paths that instructions name one by one, such as that of a new folder, in a stage and in its copies. */
+  /** Returns the paths that the instructions of a stage and of its copies name, such as that of a new folder. */
   namedPaths(stage = this.#facts.target): readonly string[] {
     const paths = (this.#facts.stages[stage] ?? []).flatMap((change) => {
       if (change.type !== 'copy') return /^(?:folder|write|append|place)$/.test(change.type) ? change.path : [];
       const { from, source, path: destination, keepsParents } = change;
-      return (from === null ? [] : this.namedPaths(from))
-        .filter((path) => isWithin(path, source))
-        .flatMap((path) => [
-          joinPath(destination, keepsParents ? path : path.slice(source.length)),
-          ...(path === source ? [joinPath(destination, baseName(path))] : []),
-        ]);
+      const copied = from === null ? [] : this.namedPaths(from).filter((path) => isWithin(path, source));
+      return copied.flatMap((path) => [
+        joinPath(destination, keepsParents ? path : path.slice(source.length)),
+        ...(path === source ? [joinPath(destination, baseName(path))] : []),
+      ]);
     });
     return [...new Set(paths)];
   }

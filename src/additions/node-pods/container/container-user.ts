@@ -1,6 +1,6 @@
 /**
- * The user of a process in a `worker` container, on a thread and in simulation: what Node.js reports about it, and which
- * files of its image it may change, by the owners and modes that the Dockerfile states.
+ * The user of a process in a `worker` container, on a thread and in simulation: what Node.js reports about it, and
+ * which files of its image it may change, by the owners and modes that the Dockerfile states.
  */
 import { resolve } from 'node:path';
 import type { ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
@@ -56,8 +56,8 @@ export class ContainerUser {
   }
 
   /**
-   * Returns whether it may read a file of a ConfigMap or a Secret, which belongs to root. `fsGroup` makes that readable,
-   * and it is not told apart from other further groups.
+   * Returns whether it may read a file of a ConfigMap or a Secret, which belongs to root. `fsGroup` makes that
+   * readable, and it is not told apart from other further groups.
    */
   mayReadProjected(modeOf: () => number): boolean {
     const { uid, gid, groups } = this.#user;
@@ -137,7 +137,7 @@ export class ContainerUser {
   #mayWrite(files: ImageFiles, path: string): Permission {
     const entry = files.entryAt(path);
     if (entry !== null && this.#isWritable(entry)) return true;
-    const mayBeOwn = entry === null || (entry.origin === 'build' && !/\/node_modules$/.test(path));
+    const mayBeOwn = entry === null || (entry.origin === 'build' && !path.endsWith('/node_modules'));
     return (mayBeOwn && path !== '/' && this.#mayWrite(files, folderName(path))) || (entry?.doubtedAt ?? false);
   }
 

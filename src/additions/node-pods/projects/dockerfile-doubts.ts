@@ -21,7 +21,7 @@ export function unpacksArchive(step: BuildStep): boolean {
   return step.type === 'copy' && step.unpacks && step.sources.some((source) => archive.test(source));
 }
 
-export function doubtAt({ file }: Pick<ImageFacts, 'file'>, line: number, text: string): Doubt {
+function doubtAt({ file }: Pick<ImageFacts, 'file'>, line: number, text: string): Doubt {
   return { name: `${file}:${line}`, reason: `${file}, line ${line}: ${text}` };
 }
 
@@ -55,7 +55,7 @@ export function doubtsOf({ isKnown, base, steps }: DockerfileImage, place: Proje
   for (const step of steps) {
     if (step.type !== 'copy') continue;
     const isForeign = step.from?.type === 'image' || unpacksArchive(step);
-    const [source] = [...step.addresses, ...(isForeign ? step.sources : [])].filter((each) =>
+    const source = [...step.addresses, ...(isForeign ? step.sources : [])].find((each) =>
       matters(step.destination + (step.destination.endsWith('/') ? baseName(each) : '')),
     );
     if (source !== undefined)

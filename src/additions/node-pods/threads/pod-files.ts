@@ -246,7 +246,7 @@ function denialOf(
       (/^(?:mkdir|cp)$/.test(name) || fs.existsSync(needed)) &&
       (asksToWrite || isWrite(name, index, args, each))
     )
-      return fileError(code, /File$/.test(name) ? 'open' : name, each.given);
+      return fileError(code, name.endsWith('File') ? 'open' : name, each.given);
   }
   return null;
 }

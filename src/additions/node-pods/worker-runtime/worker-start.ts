@@ -70,7 +70,7 @@ export function inProject(
   return { stopSignal, user, ...moduleInProject(project, launch, own, mounts, false) };
 }
 
-/** Creates the folders and files that only the Dockerfile has, in the container's root or its layer over the project. */
+/** Creates the folders and files that only the Dockerfile has, in the container's root or its project layer. */
 export function addImageFiles({ place, mounts }: ContainerProject, root: string): void {
   const layer = new ProjectLayer(place, root);
   for (const { path, text, mode } of imageFilesOf(place)?.additions(mounts) ?? []) {

@@ -4,6 +4,7 @@
  */
 import { annotationsOf, controllerOf, nameOf, namespaceOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import { milliValueOf, parseQuantity, type Quantity, valueOf } from '../../../kubernetes/api/quantity.ts';
+import { privilegesOf } from '../../../kubernetes/kinds/pod/privileges.ts';
 import type {
   Container,
   EphemeralContainer,
@@ -17,7 +18,6 @@ import { notSimulatedPartOf, type PodScope } from '../context/pod-context.ts';
 import type { ContainerRecord } from './container-record.ts';
 import type { EnvFiles } from './env-files.ts';
 import { type Environment, environmentOf, expand } from './environment.ts';
-import { privilegesOf } from './security.ts';
 
 const defaultTerminationMessagePath = '/dev/termination-log';
 

@@ -3,10 +3,10 @@
  * generatePodSandboxConfig.
  */
 import { annotationsOf, nameOf, namespaceOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
+import { namespacesOf } from '../../../kubernetes/kinds/pod/privileges.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import { clusterDomain } from '../../../kubernetes/kinds/service/domain.ts';
 import type { SandboxConfig } from '../../../kubernetes/protocol/runtime.ts';
-import { namespacesOf } from '../container/security.ts';
 import { portMappingsOf } from '../context/host-ports.ts';
 
 /** How long a host name of Linux and a label of DNS can be. */

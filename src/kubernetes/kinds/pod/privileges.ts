@@ -2,9 +2,10 @@
  * The privileges of containers and the namespaces of pods, from their security contexts. Models kubernetes
  * pkg/securitycontext DetermineEffectiveSecurityContext and pkg/kubelet/kuberuntime/security_context.go.
  */
-import type { AppArmorProfile, SeccompProfile } from '../../../kubernetes/kinds/pod/security-types.ts';
-import type { Container, Pod } from '../../../kubernetes/kinds/pod/types.ts';
-import type { ContainerPrivileges, PodNamespaces, SecurityProfile } from '../../../kubernetes/protocol/runtime.ts';
+
+import type { ContainerPrivileges, PodNamespaces, SecurityProfile } from '../../protocol/runtime.ts';
+import type { AppArmorProfile, SeccompProfile } from './security-types.ts';
+import type { Container, Pod } from './types.ts';
 
 /** Returns the privileges of a container. Settings of the container take precedence over those of the pod. */
 export function privilegesOf({ securityContext: own = {} }: Container, { spec }: Pod): ContainerPrivileges {
