@@ -3,7 +3,7 @@
  * pkg/securitycontext DetermineEffectiveSecurityContext and pkg/kubelet/kuberuntime/security_context.go.
  */
 
-import type { ContainerPrivileges, PodNamespaces, SecurityProfile } from '../../protocol/runtime.ts';
+import type { ContainerPrivileges, PodNamespaces, SecurityProfile } from '../../ports/programs-port.ts';
 import type { AppArmorProfile, SeccompProfile } from './security-types.ts';
 import type { Container, Pod } from './types.ts';
 
