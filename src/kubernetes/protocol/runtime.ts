@@ -17,24 +17,13 @@ import type {
   PodNamespaces,
   PortMapping,
   ProbeAction,
-  SecurityProfile,
   VolumeContent,
   VolumeFile,
 } from '../ports/programs-port.ts';
 import type { ResolverSettings } from '../ports/resolver-settings.ts';
 import type { RouteChanges } from '../ports/routes.ts';
 
-export type {
-  ContainerPrivileges,
-  Mount,
-  MountedImage,
-  PodNamespaces,
-  PortMapping,
-  ProbeAction,
-  SecurityProfile,
-  VolumeContent,
-  VolumeFile,
-};
+export type { Mount, MountedImage, PortMapping, ProbeAction, VolumeContent, VolumeFile };
 
 /** An expected failure. `message` is for users and appears in conditions and events. */
 export interface RuntimeFailure {
