@@ -5,7 +5,7 @@
  * runs the actors of one thread.
  */
 
-import { memberOf } from '../../runtime/actor/address.ts';
+import { isWithin, memberOf } from '../../runtime/actor/address.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import { type Slowness, type SlownessOptions, slowdown } from '../../runtime/fabric/slowdown.ts';
 import { membersOf } from '../../runtime/fabric/topology.ts';
@@ -84,7 +84,7 @@ export class Faults {
   readonly #roster: FaultSources['roster'];
   readonly #planned: FaultSources['planned'];
   readonly #hostFaults = new Set<Partial<HostFaults>>();
-  #shutdowns = 0;
+  readonly #shutdowns = new Set<{ readonly name: string; isCutShort: boolean }>();
 
   constructor(sources: FaultSources) {
     const { fabric, launcher, hasReplicas, roster } = sources;
@@ -181,18 +181,26 @@ export class Faults {
       if (planned.length > 0) await this.#withHealing(planned);
     } else if (options.stop !== undefined) {
       await this.#step('restart', name, () => this.#members.prepareRestart(name));
-      this.#shutdowns += 1;
+      const { stop } = options;
+      const shutdown = { name, isCutShort: false };
+      this.#shutdowns.add(shutdown);
       // A graceful stop waits for the cluster, so it must not run as a step of the `LifecycleQueue`.
-      await this.#queue.run('restart', options.stop).finally(() => {
-        this.#shutdowns -= 1;
-      });
-    }
+      await this.#queue
+        .run('restart', () => stop(() => shutdown.isCutShort))
+        .finally(() => this.#shutdowns.delete(shutdown));
+      if (shutdown.isCutShort) return;
+    } else this.#cutShutdownsShort(name);
     await this.#step('restart', name, () => this.#members.restart(name, options));
+  }
+
+  /** A restart takes the place of the graceful ones that it covers, which would stop its actors again. */
+  #cutShutdownsShort(name: string): void {
+    for (const shutdown of this.#shutdowns) shutdown.isCutShort ||= isWithin(shutdown.name, name);
   }
 
   /** True while a graceful restart waits for actors to end. */
   get isShuttingDown(): boolean {
-    return this.#shutdowns > 0;
+    return this.#shutdowns.size > 0;
   }
 
   /** Runs a step, and ignores its error if the cluster is stopping, because the call then has nothing left to do. */

@@ -60,8 +60,11 @@ export interface KillOptions {
 }
 
 export interface RestartOptions extends KillOptions {
-  /** Ends the actors in a gentler way, before what is left of them is killed. */
-  readonly stop?: () => Promise<void>;
+  /**
+   * Ends the actors in a gentler way, before what is left of them is killed. It must do no more once another call has
+   * cut it short.
+   */
+  readonly stop?: (isCutShort: () => boolean) => Promise<void>;
   /** The name in the event. Default: that of the target. */
   readonly reportedName?: string;
 }

@@ -181,7 +181,16 @@ export class FaultPlans {
     return this.#sources.fabric.drive(Promise.all(chosen.map(({ heal }) => heal())));
   }
 
-  /** Returns the faults of all plans that are in effect and have a duration. @internal */
+  /** Returns the lasting faults, without the kills of members that a call has restarted since. @internal */
+  inEffect(): readonly HealableFault[] {
+    const { faults, members, nodes } = this.#sources;
+    const isOfMember = (name: string): boolean =>
+      [...members(), ...nodes()].includes(memberOf(name)) && !faults.children.isChild(name);
+    const isBack = (name: string): boolean => isOfMember(name) && faults.downParts(name).length === 0;
+    return this.lasting().filter(({ fault, targets }) => fault !== 'kill' || !targets.every(isBack));
+  }
+
+  /** Returns the faults of all plans that have a duration and have not ended. @internal */
   lasting(): readonly HealableFault[] {
     return [...this.#running.values()].flatMap(({ run }) => run.lasting());
   }

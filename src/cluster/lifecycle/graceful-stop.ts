@@ -55,14 +55,14 @@ export class GracefulStops {
     const member = memberOf(name);
     const hasGateway = name === apiServerPath(member) && launcher.topology.actorAt(gatewayPath(member)) !== undefined;
     const part = hasGateway ? `${member}/api` : name;
-    return faults.restart(part, { stop: () => this.stop(part), reportedName: name });
+    return faults.restart(part, { stop: (isCutShort) => this.stop(part, isCutShort), reportedName: name });
   }
 
   /**
    * Ends the actors of a member or component. An API server and etcd close their ports at once, and then wait for their
    * open watches. A replica runs while the API server beside it waits, so that the two waits end together.
    */
-  async stop(name: string): Promise<void> {
+  async stop(name: string, isCutShort = (): boolean => false): Promise<void> {
     const { faults, handOver } = this.#sources;
     const master = memberOf(name);
     const paths = faults.partsOf(name);
@@ -71,7 +71,8 @@ export class GracefulStops {
     const serverMs = paths.includes(apiServerPath(master)) ? this.#serverWaitMs(master) : 0;
     const early = serverMs === 0 ? [] : paths.filter((path) => path !== storePath(master));
     if (serverMs > 0) await this.#endAndWait(early, serverMs - replicaMs);
-    if (hasReplica) await handOver(master);
+    if (hasReplica && !isCutShort()) await handOver(master);
+    if (isCutShort()) return;
     await this.#endAndWait(
       paths.filter((path) => !early.includes(path)),
       replicaMs,

@@ -13,6 +13,7 @@ import { Bridge } from '../fabric/bridge.ts';
 import { checkOptions, checkStartOptions } from '../options/check-options.ts';
 import { hasPart, type MasterOptions, masterParts } from '../options/core/control-plane.ts';
 import { needed } from '../options/environment.ts';
+import { learnersProblem } from '../options/master-options.ts';
 import {
   type CheckedOptions,
   type ClusterOptions,
@@ -171,12 +172,13 @@ async function withPlugins(options: CheckedOptions, platform: Platform): Promise
  * Returns the masters of the existing cluster, or new ones. Throws ClusterOptionsError if the options ask for a
  * different number of masters than the existing cluster has.
  */
-function rosterOf(
-  { controlPlane, learners, machine }: CheckedOptions,
-  asked: number | undefined,
-  { path, roster }: DataFolder,
-): MemberListRecord {
-  if (roster === null) return firstMemberList(controlPlane, firstOfMachine(machine).master, learners);
+function rosterOf(options: CheckedOptions, asked: number | undefined, { path, roster }: DataFolder): MemberListRecord {
+  if (roster === null) {
+    // The learners of an existing cluster may have been promoted.
+    const problem = learnersProblem(options);
+    if (problem !== null) throw new ClusterOptionsError(problem);
+    return firstMemberList(options.controlPlane, firstOfMachine(options.machine).master, options.learners);
+  }
   const held = roster.masters.filter(({ phase }) => phase === 'member').length;
   if (asked === undefined || asked === held) return roster;
   throw new ClusterOptionsError(

@@ -15,7 +15,7 @@ import { needed } from './environment.ts';
 import { checkEtcdOptions } from './etcd-options.ts';
 import { forNodeCount } from './large-clusters.ts';
 import { checkMachines } from './machines.ts';
-import { controlPlaneProblem, learnersProblem } from './master-options.ts';
+import { controlPlaneProblem } from './master-options.ts';
 import { checkNodeGroups } from './node-group-options.ts';
 import {
   type CheckedOptions,
@@ -93,7 +93,6 @@ export function checkOptions(options: ClusterOptions, os: OperatingSystem | null
   refuse(controlPlaneProblem(checked));
   const stores = controlPlane.filter((master) => hasPart(master, 'store'));
   requireOption('learners', wholeNumber(0, stores.length - 1), all.learners);
-  refuse(learnersProblem(checked));
   return checked;
 }
 

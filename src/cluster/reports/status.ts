@@ -35,7 +35,7 @@ import {
   replicaIdOf,
   storePath,
 } from '../topology/names.ts';
-import { usesOwnReplica, workingMasters } from '../topology/working-masters.ts';
+import { awaitsPromotion, usesOwnReplica, workingMasters } from '../topology/working-masters.ts';
 import { balancerDelayMs, unusedByBalancer } from './balancer.ts';
 import { rulesOfMembers, troubledControllers } from './controllers.ts';
 import type { ClusterStatus } from './core/cluster-status.ts';
@@ -276,6 +276,8 @@ export class StatusReader {
     const memberStatus = memberStatuses({ fabric, designs, reports, stores, links, masters: masters() });
     const masterStatuses = masters().map((name) => {
       if (divergence?.masters.includes(name)) return memberStatus(name, 'its data has diverged');
+      if (this.#sources.roster.has(name, 'apiserver') && awaitsPromotion(this.#sources, name, 'apiserver'))
+        return memberStatus(name, 'its API server does not serve until this learner is promoted');
       const isFull = stores.some((store) => store.name === name && store.isFull);
       const refusal = leader === undefined ? noLeader : isFull ? 'refuses writes' : null;
       return memberStatus(name, this.#masterTrouble(name, stores, servers) ?? refusal);

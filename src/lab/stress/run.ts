@@ -15,6 +15,7 @@ import { hasFakeContainers } from '../../cluster/options/default-parts.ts';
 import { workingMasters } from '../../cluster/topology/working-masters.ts';
 import { prepareOutputFile } from '../../platform/io/files/output-file.ts';
 import { unscoped } from '../../platform/nodejs/scopes/scope.ts';
+import { exitBackoffMaxMs } from '../../runtime/actor/supervision.ts';
 import { withinTime } from '../../runtime/fabric/deadline.ts';
 import { ConvergenceCheck } from '../checks/convergence-check.ts';
 import { auditClaims } from '../checks/core/claim.ts';
@@ -448,7 +449,11 @@ export class StressRun {
     const reason = faults === null ? 'they did not end in time' : 'error' in faults ? String(faults.error) : null;
     if (reason !== null) this.#add(unknownFinding('cluster', 'the faults ended without an error', reason));
     // A member that fails again and again keeps a cluster from being ready for ever.
-    const ready = await this.#inTime(attempt(() => this.#cluster.ready()));
+    const backoffMs = exitBackoffMaxMs(this.#cluster.inspection.options.timing.restartBackoffMs ?? 0);
+    const ready = await this.#inTime(
+      attempt(() => this.#cluster.ready()),
+      maxWaitMs + backoffMs,
+    );
     if (ready?.type !== 'done') {
       const trouble = ready === null ? 'it was not ready in time' : ready.error.message;
       this.#add(unknownFinding('cluster', 'it is ready after the run', trouble));

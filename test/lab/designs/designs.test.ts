@@ -98,6 +98,24 @@ test('an operation that a fault interrupts is during it, and an outage belongs t
   expect(row.faults.map(({ withoutService }) => withoutService.median)).toEqual([100, 500]);
 });
 
+test('clients that succeed in bursts do not make one fault take the blame for the next', () => {
+  const times = Array.from({ length: 30 }, (_, index) => index * 100).filter((atMs) => atMs < 1_950 || atMs > 2_700);
+  const eu = times.flatMap((atMs) => [0, 1, 2].map((client) => ({ client, atMs: atMs + client, ms: 1 })));
+  const faults = [500, 1_950].map((fromMs) => ({
+    fault: 'kill',
+    name: String(fromMs),
+    targets: [],
+    fromMs,
+    untilMs: fromMs + 500,
+  }));
+  const [row] = new DesignReport(
+    ['one'],
+    [{ ...run('one', 1, 10), lastedMs: 3_000, operations: { eu }, faults }],
+  ).rows();
+  expect(row.faults.map(({ withoutService }) => withoutService.median)).toEqual([98, 898]);
+  expect(row.faults[0].leaders).toEqual([{ from: 'master-1', to: 'master-1', times: 1 }]);
+});
+
 test('a client that is served does not hide the outage of its neighbour', () => {
   const eu = [0, 1].flatMap((client) =>
     Array.from({ length: 10 }, (_, index) => ({ client, atMs: index * 100, ms: 1 })),

@@ -141,7 +141,7 @@ class Pages {
   }
 
   #faults(): readonly FaultView[] {
-    return faultViews(this.#cluster.faultPlans.lasting(), this.#cluster.parts.fabric.trueMs());
+    return faultViews(this.#cluster.faultPlans.inEffect(), this.#cluster.parts.fabric.trueMs());
   }
 
   #actors(): Promise<readonly ActorInfo[]> {

@@ -76,7 +76,7 @@ export class SimulationViews {
       case 'faultKinds':
         return describeKinds();
       case 'faults':
-        return faultViews(this.#cluster.faults.lasting(), this.#cluster.nowMs());
+        return faultViews(this.#cluster.faults.inEffect(), this.#cluster.nowMs());
       case 'actors':
         return actorsView(await this.#cluster.actors(), query.find);
       case 'kinds':

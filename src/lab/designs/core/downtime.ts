@@ -21,7 +21,10 @@ export interface RunDowntime {
 
 type Load = Pick<DesignRun, 'operations' | 'failures' | 'lastedMs' | 'untilMs'>;
 
-/** A success is overdue after twice the usual time between two, and after this time at the latest. */
+/**
+ * A success is overdue after twice the usual time between two operations of a client, and after this time at the
+ * latest.
+ */
 const patienceMaxMs = 1_000;
 
 /** Returns the gaps in which no client had a success. */
@@ -39,6 +42,7 @@ export function gapsIn(region: string, load: Load): readonly Gap[] {
 }
 
 function gapsBetween(successes: readonly Operation[], { lastedMs, untilMs = lastedMs }: Load): readonly Gap[] {
+  const patienceMs = Math.min(2 * usualPauseMs(successes), patienceMaxMs);
   // A client stops after its first success in the overtime, so what follows is no outage.
   const overtime = successes.filter(({ atMs }) => atMs >= lastedMs);
   const endMs = overtime.reduce((least, { atMs, ms }) => Math.min(least, atMs + ms), untilMs);
@@ -47,16 +51,19 @@ function gapsBetween(successes: readonly Operation[], { lastedMs, untilMs = last
   const firstMs = successes.length === 0 ? 0 : successes.reduce((least, { ms }) => Math.min(least, ms), endMs);
   const moments = [firstMs, ...ends.toSorted((one, other) => one - other), endMs];
   const spans = moments.slice(1).map((moment, index) => ({ fromMs: moments[index] ?? 0, untilMs: moment }));
-  const usualMs = quantile(
-    spans.map((span) => span.untilMs - span.fromMs),
-    0.5,
-  );
   const isUnserved = untilMs > lastedMs && overtime.length === 0;
   return spans.map((span, index) => ({
-    overdueMs: Math.min(span.fromMs + Math.min(2 * usualMs, patienceMaxMs), span.untilMs),
+    overdueMs: Math.min(span.fromMs + patienceMs, span.untilMs),
     isOpen: isUnserved && index === spans.length - 1,
     ...span,
   }));
+}
+
+function usualPauseMs(successes: readonly Operation[]): number {
+  const pauses = [...groupBy(successes, ({ client }) => client).values()].flatMap((own) =>
+    own.slice(1).map(({ atMs }, index) => Math.abs(atMs - (own[index]?.atMs ?? 0))),
+  );
+  return pauses.length === 0 ? 0 : quantile(pauses, 0.5);
 }
 
 export function longestOf(gaps: readonly Gap[]): RunDowntime {

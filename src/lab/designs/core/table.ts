@@ -148,7 +148,7 @@ function when<Row>(areShown: boolean, ...columns: readonly Column<Row>[]): reado
 export function tableLegend(runs: readonly DesignRun[]): string {
   const seeds = new Set(runs.map(({ seed }) => seed)).size;
   const own = Object.hasOwn(runs[0]?.operations ?? {}, onlyRegion) ? '"For one client"' : '"In" a region';
-  const figures = `Downtime is the longest time in which no client had a success. ${own}, it is the longest wait of any single client.\nFigures are medians of ${countText(seeds, 'run')}, and "Max" is the worst run.`;
+  const figures = `Downtime is the longest time in which no client had a success.\n${own}, it is the longest wait of any single client.\nFigures are medians of ${countText(seeds, 'run')}, and "Max" is the worst run.`;
   if (seeds < 2) return `${figures}\nOne run does not show the variance. Use more seeds to compare designs.`;
   if (seeds < confidentSamples)
     return `${figures}\nIn brackets: the range of the runs. A 95% confidence interval needs at least ${confidentSamples} seeds.`;

@@ -1,6 +1,8 @@
 /** With the profile `kubernetes`, a change of the masters costs what it costs with etcd and kubeadm. */
+
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
+import { stress } from '../../../../src/lab.ts';
 
 const start = (options = {}) =>
   Cluster.start({ masters: 3, nodes: 0, profile: 'kubernetes', simulated: { seed: 1 }, ...options });
@@ -85,4 +87,40 @@ test('a cluster refuses to depend on the API server of a learner', async () => {
   await using cluster = await start({ masters: undefined, controlPlane });
   await cluster.addMaster({ learner: true });
   await expect(cluster.removeMaster('master-1')).rejects.toThrow('master-1 is the last master with the part apiserver');
+});
+
+test('the status says that a learner does not serve', async () => {
+  await using cluster = await start({ masters: 4, learners: 1 });
+  const { ready, masters } = await cluster.status();
+  expect([ready, masters[3].ready, masters[3].trouble]).toEqual([true, false, expect.stringContaining('promoted')]);
+});
+
+test('a restart takes the place of a graceful one that still waits', async () => {
+  await using cluster = await start();
+  const graceful = cluster.restart('master-1', { graceful: true });
+  await cluster.sleep(5_000);
+  await cluster.restart('master-1');
+  await cluster.sleep(10_000);
+  const later: string[] = [];
+  cluster.events$.subscribe((event) => event.path?.startsWith('master-1/') && later.push(event.path));
+  await graceful;
+  await cluster.sleep(10_000);
+  expect(later).toEqual([]);
+  expect((await cluster.status()).masters[1].ready).toBe(true);
+});
+
+test('the lab waits for the backoff after a long outage', async () => {
+  await using cluster = await start({ masters: 1, nodes: 1 });
+  const faults = { steps: [{ at: '1s', kill: 'master-0/store', for: '380s' }] };
+  const { outcome } = await stress(cluster, { workloads: [{ run: 'counters', clients: 1 }], seconds: 385, faults });
+  expect(outcome).toBe('ok');
+});
+
+test('a kill that a restart has undone is no longer in effect', async () => {
+  await using cluster = await start();
+  void cluster.faults.run({ steps: [{ kill: 'master-1', for: '1h' }] });
+  await cluster.sleep(1_000);
+  expect(cluster.faults.inEffect()).toHaveLength(1);
+  await cluster.restart('master-1');
+  expect(cluster.faults.inEffect()).toEqual([]);
 });
