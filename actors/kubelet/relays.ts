@@ -3,7 +3,7 @@
  * passed on to the runtime, and each chunk of input is a request to the runtime. Nothing is buffered.
  */
 
-import { concat, finalize, map, type Observable, of, throwError } from 'rxjs';
+import { catchError, concat, finalize, map, type Observable, of, throwError } from 'rxjs';
 import { utf8 } from '../../src/base/bytes.ts';
 import { onNoReply } from '../../src/kubernetes/informers/operators.ts';
 import type { KubeletLogsItem, KubeletLogsRequest } from '../../src/kubernetes/protocol/kubelet.ts';
@@ -58,7 +58,15 @@ export class Relays {
     const { containerId, options } = source;
     return this.#context
       .stream$({ ...reliably(subscription(this.#runtime, 'logs', { containerId, options }, credit)), more$ })
-      .pipe(map(({ bytes }) => ({ bytes, status: 200 })));
+      .pipe(
+        map(({ bytes }) => ({ bytes, status: 200 })),
+        catchError((error: unknown) => {
+          // The runtime has forgotten the container, as after a restart of the node.
+          if (!(error instanceof StreamEndedError && error.reason === 'rejected')) throw error;
+          const message = `unable to retrieve container logs for ${containerId}: the node no longer has that container`;
+          return of({ bytes: utf8(`${message}\n`), status: 400 });
+        }),
+      );
   }
 
   session$({ request, credit, more$ }: Subscription<SessionRequest>): Observable<KubeletSessionItem> {

@@ -148,7 +148,7 @@ export async function control(
     );
   }
   for (const warning of reply.warnings ?? []) terminal.warn(warning);
-  printResult(terminal, output, doneText(command, reply), { name, ok: true, command, ...reply });
+  printResult(terminal, output, doneText(command, reply, context.command), { name, ok: true, command, ...reply });
   return 0;
 }
 
@@ -243,6 +243,7 @@ function joinCommand(url = '', token = ''): string {
 function doneText(
   command: Exclude<Order, { type: 'stop' }>,
   { member: added = '', url, fingerprint, token, keys }: Reply,
+  program: string,
 ): string {
   switch (command.type) {
     case 'kill':
@@ -274,7 +275,7 @@ function doneText(
     case 'joinToken':
       return joinCommand(url, token);
     case 'saveSnapshot':
-      return `saved ${keys} keys to ${command.path}; restore them with: etcdctl snapshot restore ${typedWord(command.path)} --data-dir FOLDER`;
+      return `saved ${keys} keys to ${command.path}; restore them with: ${program} snapshot restore ${typedWord(command.path)} --data-dir FOLDER`;
   }
 }
 

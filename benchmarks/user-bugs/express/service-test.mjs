@@ -23,6 +23,7 @@ export function serviceTest(service, hasBug, roles, schema) {
   return {
     nodes: 3,
     runtime: 'worker',
+    accept: ['a newer PostgreSQL than 15'],
     images: { service: new URL(`${service}.mjs`, import.meta.url).href },
     async setup(cluster) {
       if (schema !== undefined) {

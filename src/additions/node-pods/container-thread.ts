@@ -11,10 +11,11 @@ import { runContainer } from '../shell/stand-ins/container-main.ts';
 const typeScript = /\.[cm]?tsx?$/;
 
 makeConnectionsSafe();
-runContainer(async (url, { preloads, preloadFolder }) => {
+runContainer(async (url, { preloads, preloadFolder, resolver }) => {
   for (const { type, specifier } of preloads) await preload(type, specifier, join(preloadFolder, 'preload'));
   // A container has a thread of its own, so plain JavaScript gets fresh module-level state without being compiled.
-  return typeScript.test(url) ? importCompiled(url, true) : importAsMain(url);
+  if (resolver !== 'tsx' && !typeScript.test(url)) return importAsMain(url);
+  return importCompiled(url, true, resolver === 'node');
 });
 
 async function preload(type: 'require' | 'import', specifier: string, parent: string): Promise<unknown> {
@@ -24,11 +25,14 @@ async function preload(type: 'require' | 'import', specifier: string, parent: st
   return typeScript.test(url) ? importCompiled(url, false) : import(url);
 }
 
-async function importCompiled(url: string, isMain: boolean): Promise<object> {
+async function importCompiled(url: string, isMain: boolean, isPlainNode = false): Promise<object> {
   const { compileModule } = await import('../../platform/io/user-modules/compile.ts');
   const { stopCompiler } = await import('../../platform/io/user-modules/esbuild.ts');
   const { instantiateModule } = await import('../../platform/io/user-modules/instantiate.ts');
-  return (await instantiateModule(await compileModule(url).finally(stopCompiler), isMain)).exports;
+  const { checkExactImports } = await import('./modules/exact-imports.ts');
+  const compiled = await compileModule(url).finally(stopCompiler);
+  if (isPlainNode && compiled.script) checkExactImports(compiled.script);
+  return (await instantiateModule(compiled, isMain)).exports;
 }
 
 /** Runs a file as `node FILE` does. The import then finds that instance. */

@@ -283,7 +283,7 @@ export class ApiClient {
    * a string or bytes. A folder stands for its kustomization, or else for the manifests directly in it. Resolves with a
    * result for each object, in order. Rejects at the first error, and for a manifest without objects.
    * For unknown kinds, it rejects only after it has applied the other objects.
-   * @example const [applied] = await cluster.api.apply('web.yaml', { validate: 'strict' });
+   * @example const [applied] = await cluster.api.apply('web.yaml', { namespace: 'shop' });
    */
   async apply(manifest: Manifest, options: ApplyOptions = {}): Promise<Applied[]> {
     const { environment } = this.#parts;

@@ -4,7 +4,9 @@
  */
 
 import { must } from '../../base/assert.ts';
+import { nearestName } from '../../base/nearest-name.ts';
 import { duplicateKeysText } from '../../kubernetes/api/body.ts';
+import { parseApiVersion } from '../../kubernetes/api/group-version.ts';
 import { equalJson, type JsonObject } from '../../kubernetes/api/json/json.ts';
 import { textOfProgram } from '../../kubernetes/api/json/json-for-programs.ts';
 import { readJson } from '../../kubernetes/api/json/json-text.ts';
@@ -12,9 +14,11 @@ import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts
 import type { AnyObject } from '../../kubernetes/api/object-meta.ts';
 import { applyMergePatch } from '../../kubernetes/api/patch/merge-patch.ts';
 import { threeWayPatch } from '../../kubernetes/api/patch/three-way-patch.ts';
+import { quantityProblem } from '../../kubernetes/api/quantity.ts';
 import { StatusError, statusErrorOf } from '../../kubernetes/api/status.ts';
 import { unusable } from '../../kubernetes/api/status-errors.ts';
 import { findKindOf } from '../../kubernetes/client/find-kind.ts';
+import { malformedValueIn } from '../../kubernetes/kinds/decoding/decode.ts';
 import { builtInSchemas } from '../../kubernetes/kinds/decoding/schema.ts';
 import { builtInRegistry, type ResourceInfo } from '../../kubernetes/kinds/registry.ts';
 import type { ResourceQuota } from '../../kubernetes/kinds/resourcequota/types.ts';
@@ -34,7 +38,8 @@ export interface ApplyOptions extends CallOptions {
   /**
    * What happens to unknown fields and duplicate keys, as with `kubectl apply --validate`. `strict` rejects with a
    * StatusError. `warn` drops them, and reports them in the result and as Node.js process warnings. `ignore` drops
-   * them. Of a duplicate key, the last value stays. Default: `warn`.
+   * them. Of a duplicate key, the last value stays. By default, as with kubectl, an unknown field is rejected and a
+   * duplicate key is not, but causes a warning.
    */
   readonly validate?: 'strict' | 'warn' | 'ignore';
   /** Leaves out the objects of these kinds, such as `['ServiceMonitor']` in a cluster without that operator. */
@@ -74,7 +79,7 @@ export async function applyManifest(
 ): Promise<Applied[]> {
   const results: Applied[] = [];
   const repeats = new Map<unknown, Duplicates>();
-  const unknown = new Map<StatusError, string>();
+  const unknown = new Map<StatusError, AnyObject>();
   const onDuplicates = (found: Duplicates): void => void repeats.set(found.object, found);
   for (const object of await objectsToApply(manifest, client.environment.os, { onDuplicates })) {
     if (options.skipKinds?.includes(object.kind)) continue;
@@ -82,9 +87,9 @@ export async function applyManifest(
       const target = { info: await findKind(object), duplicates: repeats.get(object), ...client };
       results.push(await applyObject(object, target, options));
     } catch (cause) {
-      const error = applyError(cause, describeObject(object, manifest));
+      const error = applyError(cause, object, describeObject(object, manifest));
       if (!isUnknownKind(error)) throw error;
-      unknown.set(error, object.kind);
+      unknown.set(error, object);
     }
   }
   if (unknown.size > 0) throw unknownKindsError(unknown);
@@ -115,24 +120,71 @@ async function applyObject(object: AnyObject, target: ApplyTarget, options: Appl
 }
 
 /** Returns an error whose message names the refused object. Its `status` remains that of the API server. */
-function applyError(error: unknown, object: string): unknown {
+function applyError(error: unknown, object: AnyObject, title: string): unknown {
   if (!(error instanceof StatusError)) return error;
   const { status } = error;
-  return Object.assign(statusErrorOf({ ...status, message: `cannot apply ${object}: ${error.message}` }), { status });
+  const message = `cannot apply ${title}: ${error.message}${adviceOn(error, object)}`;
+  return Object.assign(statusErrorOf({ ...status, message }), { status });
 }
 
-export function isUnknownKind(error: unknown): error is StatusError {
+/** Returns what the message of the API server leaves out, because it is that of Kubernetes. */
+function adviceOn(error: StatusError, object: AnyObject): string {
+  if (missingNamespaceOf(error) !== null) return '. Apply that Namespace first';
+  if (hasUnknownField(error))
+    return ". Correct or remove the field, or let apply drop it with the option validate: 'warn'";
+  const quantity = error.message.includes(quantityProblem) ? quantityErrorIn(object) : null;
+  return quantity === null ? '' : `. ${quantity}: write a number with a suffix such as m, Mi or Gi`;
+}
+
+function quantityErrorIn(object: AnyObject): string | null {
+  const groupVersion = parseApiVersion(object.apiVersion);
+  const schema = groupVersion && builtInSchemas.kind({ kind: object.kind, ...groupVersion });
+  return schema === undefined ? null : malformedValueIn(exactTree(object), schema, builtInSchemas);
+}
+
+/** Returns the namespace for lack of which an object was refused, or null. */
+export function missingNamespaceOf(error: unknown): string | null {
+  const { reason, details } = error instanceof StatusError ? error.status : { reason: '', details: undefined };
+  return reason === 'NotFound' && details?.kind === 'namespaces' ? (details.name ?? null) : null;
+}
+
+/** Returns whether `apply` has failed for a kind, a field or a namespace that does not exist. */
+export function isRefusedManifest(error: Error): boolean {
+  return isUnknownKind(error) || hasUnknownField(error) || missingNamespaceOf(error) !== null;
+}
+
+function hasUnknownField({ message }: Error): boolean {
+  return /strict decoding error: .*unknown field/.test(message);
+}
+
+function isUnknownKind(error: unknown): error is StatusError {
   return error instanceof StatusError && error.status.message?.startsWith('no matches for kind') === true;
 }
 
 /** Returns one error for all objects whose kinds the cluster does not have. */
-function unknownKindsError(kinds: ReadonlyMap<StatusError, string>): unknown {
-  const errors = [...kinds.keys()];
-  const { status } = must(errors[0], 'a kind is unknown');
-  const list = [...new Set(kinds.values())].map((kind) => `'${kind}'`).join(', ');
+function unknownKindsError(objects: ReadonlyMap<StatusError, AnyObject>): unknown {
+  const { status } = must([...objects.keys()][0], 'a kind is unknown');
+  const lines = Array.from(objects, ([{ message }, object]) => {
+    const meant = kindMeantBy(object);
+    return meant === undefined ? message : `${message}. Did you mean "${meant}"?`;
+  });
+  const others = [...objects.values()].filter((object) => kindMeantBy(object) === undefined);
+  const list = [...new Set(others.map(({ kind }) => `'${kind}'`))].join(', ');
   const remedy = `Apply their definitions first, update their apiVersion, or leave them out: apply(manifest, { skipKinds: [${list}] })`;
-  const message = [...errors.map((each) => each.message), remedy].join('\n');
+  const message = [...lines, ...(others.length === 0 ? [] : [remedy])].join('\n');
   return Object.assign(statusErrorOf({ ...status, message }), { status });
+}
+
+/** Returns the built-in kind of the same API version that has a similar name. */
+function kindMeantBy({ apiVersion, kind }: AnyObject): string | undefined {
+  const groupVersion = parseApiVersion(apiVersion);
+  const known =
+    groupVersion === undefined
+      ? []
+      : builtInRegistry()
+          .resourcesOf(groupVersion)
+          .map((each) => each.kind);
+  return known.includes(kind) ? undefined : nearestName(kind, known);
 }
 
 /** Returns whether the controller has copied the limits of a quota into its status, which admission reads. */
@@ -166,7 +218,7 @@ async function createOrPatch(object: AnyObject, target: ApplyTarget, options: Ap
   const schema = builtInSchemas.kind(info);
   const shape = schema === undefined ? null : builtInSchemas.patchShape(schema);
   const wanted = withRecord(exactTree({ ...object, metadata }), shape);
-  const parameters = { fieldValidation: validationModes[options.validate ?? 'warn'] };
+  const parameters = { fieldValidation: validationModes[options.validate ?? 'strict'] };
   const repeated = options.validate === 'ignore' ? [] : (target.duplicates?.messages ?? []);
   const found = await send('get', { name });
   if (found.status === 404) {

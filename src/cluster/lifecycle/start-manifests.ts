@@ -41,7 +41,7 @@ export async function applyStartManifests(
 ): Promise<void> {
   for (const { name, objects } of manifests) {
     for (const object of objects) {
-      await api.apply(object, { validate: 'strict' }).catch((cause: unknown) => {
+      await api.apply(object).catch((cause: unknown) => {
         throw cause instanceof StatusError ? new ClusterOptionsError(cause.message, { cause }) : cause;
       });
     }

@@ -127,8 +127,8 @@ export function parseManifest(
 ): AnyObject[] {
   const documents = readDocuments(text, malformed, charactersMax);
   const isWanted = ({ kind }: Partial<AnyObject>): boolean => kinds.length === 0 || kinds.includes(kind ?? '');
-  return documents.flatMap(({ tree, encoding, duplicates }) => {
-    const objects = unfold(tree, isWanted);
+  return documents.flatMap(({ tree, encoding, duplicates, line }, index) => {
+    const objects = unfold(tree, isWanted, () => `document ${index + 1} at line ${line()}`);
     const messages = onDuplicates === undefined ? [] : duplicates();
     if (messages.length > 0) onDuplicates?.({ messages, encoding, object: objects[0] });
     return objects;
@@ -140,22 +140,26 @@ function malformed(problem: string): Error {
 }
 
 /** Returns the objects in a document: itself, or the items of a list such as `List` or `ConfigMapList`. */
-function unfold(document: Json, isWanted: (object: Partial<AnyObject>) => boolean): AnyObject[] {
+function unfold(document: Json, isWanted: (object: Partial<AnyObject>) => boolean, place: () => string): AnyObject[] {
   if (!isJsonObject(document)) {
     if (!isWanted({})) return [];
-    throw badRequest('a manifest document must be an object');
+    throw badRequest(`a manifest document must be an object, but ${place()} is not`);
   }
   const { apiVersion, kind, items } = document;
   if (typeof kind === 'string' && kind.endsWith('List') && Array.isArray(items)) {
     // API servers write lists of one kind without the kind of the items.
     const type = { apiVersion: apiVersion ?? null, kind: kind.slice(0, -'List'.length) };
-    return items.flatMap((item) => unfold(isUntyped(item) ? { ...type, ...item } : item, isWanted));
+    return items.flatMap((item, index) =>
+      unfold(isUntyped(item) ? { ...type, ...item } : item, isWanted, () => `item ${index + 1} of ${place()}`),
+    );
   }
   const object = objectOf(document);
   if (!isWanted(object)) return [];
   if (isComposeFile(document)) throw badRequest(composeProblem);
-  if (typeof apiVersion !== 'string' || typeof kind !== 'string') throw badRequest('apiVersion and kind must be set');
-  if (!isJsonObject(document['metadata'])) throw badRequest(`${kind}: metadata must be set`);
+  const missing = ['apiVersion', 'kind'].filter((field) => typeof document[field] !== 'string');
+  if (missing.length > 0)
+    throw badRequest(`apiVersion and kind must be set, but ${place()} has no ${missing.join(' and no ')}`);
+  if (!isJsonObject(document['metadata'])) throw badRequest(`${kind}: metadata must be set, but ${place()} has none`);
   return [forPrograms(document) as AnyObject];
 }
 

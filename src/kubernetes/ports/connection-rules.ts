@@ -26,6 +26,8 @@ export interface ConnectionRules {
   readonly egress: readonly AllowedPeer[] | null;
   /** Pods whose incoming connections are limited by a policy, by address, with the ports that this pod can use. */
   readonly guarded: Readonly<Record<string, AllowedPorts>>;
+  /** Set if the policies keep this pod from the cluster's name server, which has no address of a pod. */
+  readonly isNameServerDenied?: true;
 }
 
 export const unlimited: ConnectionRules = { egress: null, guarded: {} };

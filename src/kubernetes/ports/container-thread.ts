@@ -14,6 +14,9 @@ export interface Preload {
   readonly specifier: string;
 }
 
+/** What finds the files that a program imports: plain Node.js, tsx, or hooks that can do anything. */
+export type Resolver = 'node' | 'tsx' | 'hooks';
+
 /** What decides which files of a project its image lacks. */
 export interface Omissions {
   /** The text of `.dockerignore`. */
@@ -25,6 +28,8 @@ export interface Omissions {
   /** Whether a RUN can make further files in the image itself, and in any stage. */
   readonly lastStageBuilds: boolean;
   readonly someStageBuilds: boolean;
+  /** The folders on the machine of the installed packages that it lacks, because they are only for development. */
+  readonly packages: readonly string[];
 }
 
 /** Where a container sees the project of its mapped image. */
@@ -112,6 +117,7 @@ export interface NodeStartup {
   /** The options that the thread itself gets, and `--expose-gc`. */
   readonly flags: readonly string[];
   readonly preloads: readonly Preload[];
+  readonly resolver: Resolver;
   /** The folder from which the preloads are resolved. */
   readonly preloadFolder: string;
   /** NODE_OPTIONS. A thread that started with it would run the preloads before it has become a pod. */

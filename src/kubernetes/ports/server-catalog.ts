@@ -17,6 +17,8 @@ export interface ServerFacts {
   readonly flagsVariable?: string;
   /** That of the image. */
   readonly workingDirectory: string;
+  /** Returns the variables of the image with a major version. */
+  readonly variables: (major: number | null) => Readonly<Record<string, string>>;
   /** How a user chooses among the machine's versions. */
   readonly choice: string;
   /** The word with which the names of its requests begin, in triggers and traces. */
@@ -32,6 +34,7 @@ const redisTools = ['redis-server', 'redis-sentinel', 'redis-cli'] as const;
 const ofRedis = {
   serverArgument: /^-|\.conf$/,
   workingDirectory: '/data',
+  variables: () => ({}),
   choice: 'put its programs first in PATH',
   protocol: 'Redis',
   reads:
@@ -46,6 +49,9 @@ export const servers: readonly ServerFacts[] = [
     tools: ['postgres', 'pg_isready'],
     serverArgument: /^-/,
     workingDirectory: '/',
+    variables: (major) => ({
+      PGDATA: `/var/lib/postgresql/${major !== null && major >= 18 ? `${major}/docker` : 'data'}`,
+    }),
     choice: 'set PG_CONFIG to its pg_config',
     protocol: 'SQL',
     reads: /^(?:login|BEGIN|START|SELECT|SHOW|SET)\b/,
@@ -74,6 +80,17 @@ export const protocolWords: readonly string[] = [...new Set(servers.map(({ proto
 /** Returns the server that has a program. That of the container's own image comes first. */
 export function serverOfTool(tool: string, own: ServerFacts | null = null): ServerFacts | null {
   return [own ?? [], servers].flat().find(({ tools }) => tools.includes(tool)) ?? null;
+}
+
+/** Returns the major version that the tag of an image names, or null. */
+export function majorOf(image: string): number | null {
+  const [, major] = /^[^@]*:(\d+)[^/@]*(?:@|$)/.exec(image) ?? [];
+  return major === undefined ? null : Number(major);
+}
+
+/** Returns the variables that an image sets. `server` is null if it is not that of a server. */
+export function variablesOfImage(server: ServerFacts | null, image: string): { name: string; value: string }[] {
+  return Object.entries(server?.variables(majorOf(image)) ?? {}).map(([name, value]) => ({ name, value }));
 }
 
 /** Returns the command that the entry point of the image makes of its arguments. */

@@ -7,6 +7,7 @@ import { ExtensionPoint } from '../../base/extension-point.ts';
 import type { ClientSockets } from '../../kubernetes/ports/simulated-pods.ts';
 import type { SimulatedNetwork } from '../../platform/nodejs/scopes/scope.ts';
 import type { Doubt } from '../stress/core/evidence/rule.ts';
+import type { DataFolder } from '../stress/core/lost-data.ts';
 
 export interface LabAdditions {
   /** Predicts what would keep a container from working, before it starts. `images` is the cluster option. */
@@ -44,6 +45,8 @@ export interface ContainerCheck {
   readonly problems: readonly string[];
   /** How it would run differently from its image. */
   readonly differences: readonly Doubt[];
+  /** Only if it runs a database server. */
+  readonly data?: DataFolder;
 }
 
 /** `hold` lets simulated time pass until the function that it returns is called. */

@@ -69,6 +69,7 @@ export class PodCrashes {
   /** These are by `keyOf`. A handler may see an exception first, and end the process only then. */
   readonly #thrown = new Map<string, Incident>();
   readonly #downfalls = new Map<string, Downfall>();
+  readonly #ended = new Set<string>();
   readonly #probed = new Map<string, Probed>();
   /** When each program last went down, unless it has completed since. By `programOf`. */
   readonly #downMs = new Map<string, number>();
@@ -91,6 +92,11 @@ export class PodCrashes {
   /** Returns whether each container that has crashed or was killed has stayed up since, or is not needed any more. */
   areUp(pods: readonly Pod[]): boolean {
     return this.#stillDown(pods).length === 0;
+  }
+
+  /** Returns whether a container has ended at any time after `setup`. */
+  hasEnded({ metadata }: Pod, container: string): boolean {
+    return this.#ended.has(`${metadata.namespace}/${metadata.name}/${container}`);
   }
 
   isFailing({ metadata }: Pod): boolean {
@@ -138,6 +144,7 @@ export class PodCrashes {
     if (obstacle !== null)
       this.obstacles.push({ where: `${incident?.place}, container ${end.container}`, text: obstacle, isFinal: true });
     if (end.exitCode !== null) this.#probed.delete(key);
+    if (end.exitCode !== null && this.#log.loadMs < Infinity) this.#ended.add(key);
     if (incident !== null || end.type === 'killed') this.#downMs.set(programOf(end), this.#cluster.nowMs());
     else if (end.type === 'exited') this.#downMs.delete(programOf(end));
     if (isAllowed) this.#downfalls.delete(key);

@@ -34,7 +34,7 @@ import { LongestGap } from './core/longest-gap.ts';
 import type { MeterReading } from './core/meter.ts';
 import { comparedValues } from './core/names.ts';
 import { notSimulatedResults } from './core/not-simulated.ts';
-import { isBlocked, obstaclesFinding, type Survey, withSurvey } from './core/obstacles.ts';
+import { emptySurvey, isBlocked, obstaclesFinding, type Survey, withSurvey } from './core/obstacles.ts';
 import {
   type CheckResult,
   type Finding,
@@ -52,7 +52,7 @@ import { IncidentLog } from './incident-log.ts';
 import { invariantFinding, invariantsOf, judgeInvariants } from './invariants.ts';
 import { Load } from './load.ts';
 import { MaintenanceWatch } from './maintenance-watch.ts';
-import { surveyPods } from './obstacles.ts';
+import { lostData, surveyPods } from './obstacles.ts';
 import { type CheckedWorkload, checkOptions, type StressOptions, type TestNames } from './options.ts';
 import { PodCrashes, podCrashes } from './pod-crashes.ts';
 import { PodRequests } from './pod-requests.ts';
@@ -105,7 +105,7 @@ export class StressRun {
   #hasSetupFailed = false;
   readonly #maintenance: MaintenanceWatch;
   readonly #subscriptions = new Subscription();
-  #survey: Survey = { obstacles: [], differences: [] };
+  #survey: Survey = emptySurvey;
   #hasEnded = false;
   #onEnd = (): void => {};
   readonly #ended = new Promise<undefined>((resolve) => {
@@ -147,7 +147,9 @@ export class StressRun {
     const judging = working.then(async (result) => {
       this.#findings.push(...(await this.#incidentResults()));
       this.#findings.push(...notSimulatedResults(this.#cluster.inspection.options.notSimulated));
-      logs = await this.#logsOfPods();
+      const hasFailed = this.#findings.some(({ outcome }) => outcome === 'violated' || outcome === 'unknown');
+      const lost = hasFailed ? await lostData(this.#cluster, this.#survey, this.#podCrashes) : [];
+      logs = [...lost, ...(await this.#logsOfPods())];
       return result;
     });
     const report = await judging.finally(() =>

@@ -2,7 +2,7 @@
  * Runs the `setup` of a stress test. If it fails, the error is extended with the state and logs of the pods, and with
  * whatever keeps them from starting.
  */
-import { isUnknownKind } from '../../cluster/api/apply-manifest.ts';
+import { isRefusedManifest, missingNamespaceOf } from '../../cluster/api/apply-manifest.ts';
 import { diagnosePods } from '../../cluster/api/diagnose.ts';
 import { WaitTimeoutError } from '../../cluster/api/wait-timeout-error.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
@@ -11,7 +11,7 @@ import { withinTime } from '../../runtime/fabric/deadline.ts';
 import { asError, attempt } from '../common/attempt.ts';
 import { networkOutcome } from '../common/network-errors.ts';
 import { causesOf } from '../user-code/user-lines.ts';
-import { obstaclesText, type PodSurvey } from './core/obstacles.ts';
+import { type Obstacle, obstaclesText, type PodSurvey } from './core/obstacles.ts';
 import { surveyPods } from './obstacles.ts';
 import type { StressOptions } from './options.ts';
 
@@ -43,25 +43,44 @@ export async function runSetup(cluster: Cluster, options: StressOptions, onFailu
  */
 async function obstaclesAfter(error: Error, cluster: Cluster, options: StressOptions): Promise<readonly string[]> {
   const first = await surveyPods(cluster);
-  const runsAgain = isUnknownKind(error) || (first.obstacles.length > 0 && error instanceof WaitTimeoutError);
+  const runsAgain = isRefusedManifest(error) || (first.obstacles.length > 0 && error instanceof WaitTimeoutError);
+  const namespaces = new Set<string>();
   if (runsAgain) {
-    const dryRun = attempt(async () => options.setup?.(withoutWaits(cluster)));
+    const dryRun = attempt(async () => options.setup?.(withoutWaits(cluster, namespaces)));
     await withinTime<unknown>(cluster.inspection.clock, dryRun, dryRunMs, null);
   }
-  const { obstacles, differences } = runsAgain ? await surveyPods(cluster) : first;
+  const { obstacles: ofPods, differences } = runsAgain ? await surveyPods(cluster) : first;
+  const obstacles = [...Array.from(namespaces, missingNamespace), ...ofPods];
   return [
     ...(obstacles.length === 0 ? [] : [obstaclesText(obstacles)]),
     ...differences.map(({ reason }) => `warning: ${reason}`),
   ];
 }
 
-function withoutWaits(cluster: Cluster): Cluster {
+function missingNamespace(name: string): Obstacle {
+  const text = `the Namespace "${name}" does not exist: apply one in setup, before its objects`;
+  return { where: `namespace/${name}`, text, isFinal: true };
+}
+
+/** Its `apply` drops unknown fields. It also creates the namespaces that are missing, and adds them to `namespaces`. */
+function withoutWaits(cluster: Cluster, namespaces: Set<string>): Cluster {
   const waitFor = (reference: string, _: unknown, options?: object): Promise<unknown> =>
     cluster.waitFor(reference, () => true, { ...options, timeoutMs: 100 }).catch(() => ({}));
-  const apply: Cluster['apply'] = (...args) => cluster.apply(...args).catch(() => []);
-  return new Proxy(cluster, {
+  const apply: Cluster['apply'] = (manifest, options) =>
+    cluster.apply(manifest, { ...options, validate: 'ignore' }).catch(async (error: unknown) => {
+      const name = missingNamespaceOf(error);
+      if (name === null || namespaces.has(name)) return [];
+      namespaces.add(name);
+      await apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
+      return apply(manifest, options);
+    });
+  return withMembers(cluster, { waitFor, apply, api: withMembers(cluster.api, { apply }) });
+}
+
+function withMembers<Real extends object>(object: Real, members: object): Real {
+  return new Proxy(object, {
     get(real, name) {
-      const value: unknown = name === 'waitFor' ? waitFor : name === 'apply' ? apply : Reflect.get(real, name);
+      const value: unknown = Reflect.get(Object.hasOwn(members, name) ? members : real, name);
       return typeof value === 'function' && name !== 'constructor' ? value.bind(real) : value;
     },
   });

@@ -94,6 +94,20 @@ test('unknown kinds are reported together, after the other objects, and can be l
   expect(await cluster.apply(objects, { skipKinds: ['Monitor', 'Probe'] })).toMatchObject([{ change: 'unchanged' }]);
 });
 
+test('a refusal names the mistake in the manifest', async () => {
+  await using cluster = await Cluster.start({ nodes: 0, controllers: [], simulated });
+  const pod = (container) =>
+    object('Pod', 'web', { spec: { containers: [{ name: 'main', image: 'web', ...container }] } });
+  for (const [manifest, message] of [
+    [pod({ livenessprobe: {} }), /unknown field "spec.containers\[0\].livenessprobe". Correct/],
+    [pod({ resources: { limits: { memory: '1GB' } } }), /spec.containers\[0\].resources.limits.memory is "1GB": write/],
+    [object('Deploymnt', 'web', {}, 'apps/v1'), /Did you mean "Deployment"\?$/],
+    [object('CONFIGMAP', 'web'), /Did you mean "ConfigMap"\?$/],
+    [`${JSON.stringify(pod({}))}\n---\n# the settings\napiVersion: v1\n`, /document 2 at line 4 has no kind$/],
+  ])
+    await expect(cluster.apply(manifest)).rejects.toThrow(message);
+});
+
 test('an object that was exported from one cluster can be applied to another', async () => {
   await using source = await Cluster.start({ nodes: 0, simulated });
   await using target = await Cluster.start({ nodes: 0, simulated: { seed: 2 } });

@@ -14,13 +14,15 @@ beforeAll(async () => {
 }, 120_000);
 afterAll(() => cluster.stop());
 
-test('apply warns of unknown fields, refuses them if it is strict, or ignores them', async () => {
+test('apply refuses unknown fields, unless it is told to warn of them or to ignore them', async () => {
   const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
   onTestFinished(() => warn.mockRestore());
   const manifest = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'shop' }, date: { open: 'yes' } };
   for (const change of ['created', 'unchanged']) {
-    await expect(cluster.apply(manifest, { validate: 'strict' })).rejects.toThrow('unknown field "date"');
-    expect(await cluster.apply(manifest)).toMatchObject([{ change, warnings: ['unknown field "date"'] }]);
+    await expect(cluster.apply(manifest)).rejects.toThrow('unknown field "date"');
+    expect(await cluster.apply(manifest, { validate: 'warn' })).toMatchObject([
+      { change, warnings: ['unknown field "date"'] },
+    ]);
   }
   expect((await cluster.apply(manifest, { validate: 'ignore' }))[0]?.warnings).toBeUndefined();
   expect(warn.mock.calls.map(([text]) => text)).toEqual(

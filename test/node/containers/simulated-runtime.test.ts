@@ -6,11 +6,11 @@ import { dryRun } from '../../../src/additions/shell/fake-containers/command.ts'
 import type { MonotonicMs, WallMs } from '../../../src/base/brand.ts';
 import { utf8Text } from '../../../src/base/bytes.ts';
 import { goDuration } from '../../../src/base/go-duration.ts';
+import { expand } from '../../../src/kubernetes/kinds/pod/variable-references.ts';
 import type { ContainerConfig } from '../../../src/kubernetes/protocol/runtime.ts';
 import { containerProfileOf } from '../../../src/node/containers/fake/container-profile.ts';
 import { LogReaders } from '../../../src/node/containers/log-readers.ts';
 import { Backoff } from '../../../src/node/kubelet/container/backoff.ts';
-import { expand } from '../../../src/node/kubelet/container/environment.ts';
 import { LogRing, logLinesMax } from '../../../src/node/kubelet/log-ring.ts';
 import { AddressPool } from '../../../src/node/kubelet/node/address-pool.ts';
 

@@ -130,3 +130,26 @@ test('hostNetwork pods are exempt from policies', () => {
     'host host:80',
   ]);
 });
+
+const udp = [{ protocol: 'UDP', port: 53 }];
+const system = { matchLabels: { 'kubernetes.io/metadata.name': 'kube-system' } };
+const kubeDns = { matchLabels: { 'k8s-app': 'kube-dns' } };
+
+test.each([
+  [true, {}],
+  [true, { ports: udp }],
+  [true, { to: [{ namespaceSelector: system }] }],
+  [true, { to: [{ namespaceSelector: {}, podSelector: kubeDns }], ports: [{ protocol: 'UDP', port: 'dns' }] }],
+  [true, { to: [{ ipBlock: { cidr: '0.0.0.0/0' } }] }],
+  [true, { to: [{ ipBlock: { cidr: '172.20.0.10/32' } }], ports: udp }],
+  [false, { ports: [{ port: 53 }] }],
+  [false, { to: [{ podSelector: kubeDns }], ports: udp }],
+  [false, { to: [{ namespaceSelector: system }], ports: [{ port: 443 }] }],
+  [false, { to: [{ ipBlock: { cidr: '8.8.8.8/32' } }], ports: udp }],
+  [false, { to: [{ ipBlock: { cidr: '0.0.0.0/0', except: ['10.0.0.0/8'] } }] }],
+])('DNS is allowed: %s, by the egress rule %j', (isAllowed, rule) => {
+  const policy = { metadata: { name: 'p', namespace: 'shop' }, spec: { podSelector: {}, egress: [rule] } };
+  const table = new Policies([policy], Object.values(pods), (name) => ({ 'kubernetes.io/metadata.name': name }));
+  expect(table.rulesFor(pods.web).isNameServerDenied !== true).toBe(isAllowed);
+  expect(table.rulesFor(pods.other).isNameServerDenied).toBeUndefined();
+});

@@ -36,6 +36,23 @@ const looks = (files: readonly string[], modules: readonly string[] = []): strin
   console.log(...files, ...${JSON.stringify(modules)}.filter(loads));`;
 const empty = (...names: readonly string[]): Files => Object.fromEntries(names.map((name) => [name, '']));
 
+/** `tool` and `inner` are only for development, but `shared` is also a dependency of `web`. */
+const packages = {
+  ...bin,
+  ...empty(
+    ...['web', 'shared', 'inner', 'tool'].map((name) => `node_modules/${name}/index.js`),
+    'node_modules/web/part.js',
+  ),
+  'package.json': JSON.stringify({ dependencies: { web: '1' }, devDependencies: { tool: '1', shared: '1' } }),
+  'node_modules/tool/package.json': '{ "name": "tool", "bin": "cli.js", "dependencies": { "inner": "1" } }',
+  'node_modules/web/package.json': '{ "dependencies": { "shared": "1" } }',
+  '.dockerignore': 'node_modules',
+};
+/** Prints what becomes of an `import()` of each specifier. */
+const imports = (...specifiers: readonly string[]): string =>
+  `for (const name of ${JSON.stringify(specifiers)}) console.log(await import(name).then(() => 'ok', ({ code }) => code));`;
+const lacksExtension = { 'main.mjs': "import './server';" };
+
 const repositoryCases: Readonly<Record<string, RepositoryCase>> = {
   'ENV, ARG and WORKDIR of the last stage and its base apply': {
     files: {
@@ -103,6 +120,60 @@ const repositoryCases: Readonly<Record<string, RepositoryCase>> = {
       '.dockerignore': '*.js',
     },
     log: 'server.js /app -\n',
+  },
+  'the image lacks the packages that only its devDependencies lead to': {
+    files: {
+      ...packages,
+      Dockerfile: docker('RUN npm ci --omit=dev', 'CMD node look.js; node look.mjs'),
+      'look.js': looks([], ['web', 'shared', 'tool', 'inner']),
+      'look.mjs': imports('web', 'tool'),
+    },
+    log: 'web shared\nok\nERR_MODULE_NOT_FOUND\n',
+  },
+  ...Object.fromEntries(
+    ['main.mjs', 'main.mts'].map((main) => [
+      `the import of a devDependency ends ${main}`,
+      {
+        files: {
+          ...packages,
+          Dockerfile: docker('RUN npm ci --omit=dev', `CMD node ${main}`),
+          [main]: "import 'tool';",
+        },
+        log: /Cannot find package 'tool'.*\n.*move the package to dependencies/,
+        exitCode: 1,
+      },
+    ]),
+  ),
+  'the bin of a devDependency is missing': {
+    files: { ...packages, Dockerfile: docker('RUN npm ci --omit=dev', 'CMD npx tool') },
+    log: /"tool" is no bin/,
+    exitCode: 127,
+  },
+  'an import must name its file exactly': {
+    files: {
+      ...packages,
+      ...empty('lib/index.js'),
+      Dockerfile: docker('CMD node look.mjs'),
+      'look.mjs': imports('./lib/index.js', './lib/index', './lib', 'web/part.js', 'web/part'),
+    },
+    log: 'ok\nERR_MODULE_NOT_FOUND\nERR_UNSUPPORTED_DIR_IMPORT\nok\nERR_MODULE_NOT_FOUND\n',
+  },
+  'a static import without an extension ends the program': {
+    files: { ...lacksExtension, Dockerfile: docker('CMD node main.mjs') },
+    log: /Cannot find module .*server' imported from/,
+    exitCode: 1,
+  },
+  'TypeScript that plain Node.js runs needs extensions, too': {
+    files: { 'main.mts': "import './server';", Dockerfile: docker('CMD node main.mts') },
+    log: /Did you mean to import ".\/server.js"/,
+    exitCode: 1,
+  },
+  'tsx needs no extension': {
+    files: {
+      ...lacksExtension,
+      Dockerfile: docker('RUN npm i -g tsx', 'CMD tsx main.mjs; node --import tsx main.mjs'),
+    },
+    log: 'server.js /app -\nserver.js /app -\n',
   },
   'args replace CMD, and env replaces ENV': {
     files: { Dockerfile: entry },

@@ -12,11 +12,13 @@ import { namesIn } from './omitted-files.ts';
 
 export interface DockerfileStage {
   readonly config: ImageConfig;
+  /** The image of a registry that it is built on. */
+  readonly baseImage: string;
   /** What `sh` is. Null if the base image has no shell. */
   readonly dialect: Dialect | null;
   /** The programs of the built-in shell that the base image is known to lack, unless the Dockerfile names them. */
   readonly lacks: readonly string[];
-  /** Its copies and working directories, after those of the stages that it is built on. */
+  /** Its copies, commands and working directories, after those of the stages that it is built on. */
   readonly steps: readonly BuildStep[];
   /** The commands of its RUN steps, likewise. */
   readonly runs: readonly string[];
@@ -73,8 +75,7 @@ function wholeTextOf({ text, heredocs }: Instruction): string {
 }
 
 function readStage(stage: BuildStage, context: StageContext, below: DockerfileStage): DockerfileStage | InvalidInput {
-  const instructions = stage.instructions.filter(({ name }) => name !== 'RUN');
-  const plan = planStage({ ...stage, instructions }, { ...context, inherited: below.arguments }, below.config);
+  const plan = planStage(stage, { ...context, inherited: below.arguments }, below.config);
   if (plan.type === 'invalid') return plan;
   const runs = stage.instructions.filter(({ name }) => name === 'RUN').map(wholeTextOf);
   return {
@@ -108,5 +109,5 @@ function baseStage(image: string, path: string): DockerfileStage {
     diffIds: [],
   };
   const lacks = lacking.find(([names]) => names.test(image))?.[1].split(' ') ?? [];
-  return { config, dialect, lacks, steps: [], runs: [], arguments: new Map() };
+  return { config, baseImage: image, dialect, lacks, steps: [], runs: [], arguments: new Map() };
 }

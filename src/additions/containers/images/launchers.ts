@@ -40,7 +40,7 @@ export function launchersOf(host: LauncherHost): Readonly<Record<(typeof launche
   return {
     node: host.node,
     nodejs: host.node,
-    tsx: (call) => supervise(call, ['node', ...call.args], forwardStops),
+    tsx: (call) => supervise(call, ['node', '--import=tsx', ...call.args], forwardStops),
     npm: (call) => scripts.run(call, 'npm', call.args),
     npx: (call) => scripts.run(call, 'npm', ['exec', ...call.args]),
     yarn: (call) => scripts.run(call, 'yarn', call.args),

@@ -2,7 +2,7 @@
  * Parses the options of Node.js, on its command line and in NODE_OPTIONS. The runtime `worker` needs them because it
  * runs a `node` command on a worker thread, and not in a process.
  */
-import type { Preload } from '../../../kubernetes/ports/container-thread.ts';
+import type { Preload, Resolver } from '../../../kubernetes/ports/container-thread.ts';
 
 export type Variables = Readonly<Record<string, string>>;
 
@@ -16,6 +16,7 @@ export interface NodeOptions {
   readonly type: 'options';
   /** In the order in which they run. */
   readonly preloads: readonly Preload[];
+  readonly resolver: Resolver;
   /** The other options that can change what a thread does, each as one word. */
   readonly flags: readonly string[];
   /** The names of the options that would change what the program does, but only apply to a whole process. */
@@ -87,7 +88,22 @@ export function nodeOptionsOf(
     .filter(({ name }) => name !== '--require' && name !== '--import' && !notOfThread.test(name))
     .map(({ name, value }) => (value === undefined ? name : `${name}=${value}`));
   const ignored = all.map(({ name }) => name).filter((name) => notOfThread.test(name));
-  return { type: 'options', preloads: [...preloadsOf('require'), ...preloadsOf('import')], flags, ignored, env };
+  const resolver = resolverOf([...inherited, ...own]);
+  return {
+    type: 'options',
+    resolver,
+    preloads: [...preloadsOf('require'), ...preloadsOf('import')],
+    flags,
+    ignored,
+    env,
+  };
+}
+
+function resolverOf(options: readonly Option[]): Resolver {
+  if (options.some(({ value = '' }) => compilers.test(value))) return 'tsx';
+  const isHook = ({ name, value = '' }: Option): boolean =>
+    /-loader$|-specifier-resolution$/.test(name) || /(?:^|[/-])register\b/.test(value);
+  return options.some(isHook) ? 'hooks' : 'node';
 }
 
 function isEnvFile({ name }: Option): boolean {

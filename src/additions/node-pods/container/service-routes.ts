@@ -73,6 +73,13 @@ export class ServiceRoutes {
     return this.#limits === unlimited || isPermitted(this.#limits, protocol, host, port);
   }
 
+  /** Finds out whether the NetworkPolicies let this pod reach the cluster's name server, at once if they are known. */
+  mayLookUp(found: (isPermitted: boolean) => void): void {
+    const reply = (): void => found(this.#limits.isNameServerDenied !== true);
+    if (this.#isKnown) reply();
+    else this.#wait(0, reply);
+  }
+
   /** Returns whether the Service accepts connections from this pod at that address. */
   admits(route: Route): boolean {
     return admits(route, this.address);

@@ -4,7 +4,7 @@
  */
 import { isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import type { Preload } from '../../../kubernetes/ports/container-thread.ts';
+import type { Preload, Resolver } from '../../../kubernetes/ports/container-thread.ts';
 import { compileModule } from '../../../platform/io/user-modules/compile.ts';
 import type { FileInstance } from '../../../platform/io/user-modules/file-instance.ts';
 import type { Importer } from '../../../platform/io/user-modules/file-scope.ts';
@@ -31,6 +31,7 @@ export interface ContainerLoader {
   readonly disk: ContainerDisk;
   /** The URL of the main module. */
   readonly url: string;
+  readonly resolver: Resolver;
   readonly refuseAddOn: Refuse;
 }
 
@@ -54,9 +55,9 @@ export class ContainerModules implements GraphContainer {
   #requirer: object | null | undefined;
 
   constructor(options: ContainerLoader) {
-    const { disk, url, refuseAddOn } = options;
+    const { disk, url, resolver, refuseAddOn } = options;
     this.#options = options;
-    this.sources = new ContainerSources(disk);
+    this.sources = new ContainerSources(disk, () => resolver === 'node' && !this.module.hasImportHooks);
     this.addOns = new AddOns(refuseAddOn);
     this.module = new OwnModule(this.#loading());
     this.#ownMain = this.sources.ownLink(url, fileURLToPath(url))?.url;

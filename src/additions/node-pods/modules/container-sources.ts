@@ -2,6 +2,7 @@
  * Lets the module loader of a simulated process load the files that exist only in its simulated `node:fs`, such as
  * those of a ConfigMap. These are called its own files; all others come from the real machine.
  */
+
 import { isBuiltin } from 'node:module';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -12,6 +13,8 @@ import { pathOf } from '../../../platform/io/user-modules/module-url.ts';
 import { notFound, resolveLink } from '../../../platform/io/user-modules/resolve.ts';
 import { foldersAround } from '../../../platform/nodejs/project-paths.ts';
 import type { CompiledFile, Link, StaticImport } from '../../../runtime/ports/modules-port.ts';
+import { inexactImportError } from './exact-imports.ts';
+import { type ImportError, omittedPackageError } from './import-error.ts';
 
 /** The files of a container. Its own ones are those of its volumes, and those that it has written. */
 export interface ContainerDisk {
@@ -20,6 +23,8 @@ export interface ContainerDisk {
   ownModuleAt(path: string): string | null;
   /** Returns where a path is on the machine, or null if a volume hides that. */
   machinePathOf(path: string): string | null;
+  /** Returns the name of the package around a file URL if the image lacks that package, or else null. */
+  omittedPackageOf(url: string): string | null;
   read(path: string): string;
   /** Shows `node:fs` a file that the loader has found, or its whole package. */
   reveal(path: string, isInPackage: boolean): void;
@@ -34,12 +39,15 @@ const compiled = new Map<string, CompiledFile>();
 
 export class ContainerSources {
   readonly #disk: ContainerDisk;
+  readonly #isPlainNode: () => boolean;
   /** The URLs of the own files that have been found. */
   readonly #own = new Set<string>();
   /** By URL. `node:fs` sees a file that was found by its path only once it is loaded. */
   readonly #resolved = new Map<string, Link>();
 
-  constructor(disk: ContainerDisk) {
+  /** `isPlainNode` returns whether an `import` must name its file exactly. */
+  constructor(disk: ContainerDisk, isPlainNode: () => boolean) {
+    this.#isPlainNode = isPlainNode;
     this.#disk = disk;
   }
 
@@ -57,6 +65,8 @@ export class ContainerSources {
     return {
       resolve: (specifier, parent, kind) => {
         const link = this.#moved(specifier, parent, kind) ?? files.resolve(specifier, parent, kind);
+        const error = this.#errorOf(link, parent, kind);
+        if (error !== null) throw error;
         const isPath = isAbsolute(specifier) || /^file:|(?:^|[/\\])\.\.?(?:[/\\]|$)/.test(specifier);
         if (isPath) this.#resolved.set(link.url, link);
         return isPath ? link : this.#revealed(link);
@@ -96,9 +106,21 @@ export class ContainerSources {
   #relinked(file: CompiledFile): CompiledFile {
     const imports = file.imports.map((link): StaticImport => {
       const moved = this.#moved(link.specifier, file, 'import');
-      return this.#revealed(moved === null ? link : { names: link.names, exportsAll: link.exportsAll, ...moved });
+      const found = moved === null ? link : { names: link.names, exportsAll: link.exportsAll, ...moved };
+      const error = this.#errorOf(found, file, 'import');
+      return error === null
+        ? this.#revealed(found)
+        : { ...found, problem: { message: error.message, code: error.code } };
     });
     return imports.every((link, index) => link === file.imports[index]) ? file : { ...file, imports };
+  }
+
+  /** Returns the error with which the image would refuse an import that our loader has resolved. */
+  #errorOf(link: Link, parent: Parent, kind: Kind): ImportError | null {
+    const omitted = link.url.startsWith('file:') ? this.#disk.omittedPackageOf(link.url) : null;
+    if (omitted !== null) return omittedPackageError(omitted, pathOf(parent.url), kind);
+    const isChecked = kind === 'import' && !parent.url.includes('/node_modules/') && this.#isPlainNode();
+    return isChecked ? inexactImportError(link, parent.url) : null;
   }
 
   #revealed<Found extends Link>(link: Found): Found {

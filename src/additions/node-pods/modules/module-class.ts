@@ -50,6 +50,8 @@ export interface Loading {
 
 export class OwnModule {
   readonly class: ModuleClass;
+  /** Whether the container has registered hooks for `import`. They are not called, but could find further files. */
+  hasImportHooks = false;
   readonly #loading: Loading;
   readonly #original: Pick<ModuleClass, '_load' | '_resolveFilename' | '_extensions'> & Pick<CommonJsModule, 'require'>;
 
@@ -115,6 +117,7 @@ export class OwnModule {
     const link: Extension = (module, filename) =>
       void (module.exports = loading.require(filename, module.parent as Requirer));
     const ignoreHooks = (): object => {
+      this.hasImportHooks = true;
       loading.warn('a pod in simulation ignores the hooks of module.register and module.registerHooks');
       return { deregister() {} };
     };

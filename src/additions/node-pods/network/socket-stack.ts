@@ -32,6 +32,9 @@ export type Router = (
   found: (endpoints: readonly SocketAddress[] | null) => void,
 ) => void;
 
+/** Finds out whether the NetworkPolicies let a host reach the name server. Like a router, it can reply later. */
+export type LookupGuard = (found: (isPermitted: boolean) => void) => void;
+
 /** A connection that is being opened. */
 interface Connecting extends Command<'connect'> {
   readonly from: SocketAddress;
@@ -41,13 +44,21 @@ export class SocketStack {
   readonly host: NetworkHost;
   readonly #network: Network<BoundSocket>;
   readonly #router: Router;
+  readonly #mayLookUp: LookupGuard;
   readonly #emit: (event: SocketEvent) => void;
   readonly #connections = new Map<number, TcpSocket>();
   readonly #connecting = new Set<number>();
   readonly #bound = new Map<number, Binding<BoundSocket>>();
   #lastAccepted = 0;
 
-  constructor(network: Network<BoundSocket>, host: NetworkHost, router: Router, emit: (event: SocketEvent) => void) {
+  constructor(
+    network: Network<BoundSocket>,
+    host: NetworkHost,
+    router: Router,
+    emit: (event: SocketEvent) => void,
+    mayLookUp: LookupGuard = (found) => found(true),
+  ) {
+    this.#mayLookUp = mayLookUp;
     this.#network = network;
     this.host = host;
     this.#router = router;
@@ -188,10 +199,12 @@ export class SocketStack {
   #query({ socket, question }: Command<'query'>): void {
     const network = this.#network;
     const server = { end: nameServerEnd };
-    network.sendDatagram(this.host, server, () =>
-      network.world.resolve(question, (answer) =>
-        network.sendDatagram(server, this.host, () => this.#emit({ type: 'answer', socket, answer })),
-      ),
+    const reply = (event: SocketEvent): void => void network.sendDatagram(server, this.host, () => this.#emit(event));
+    this.#mayLookUp((isPermitted) =>
+      network.sendDatagram(this.host, server, () => {
+        if (isPermitted) network.world.resolve(question, (answer) => reply({ type: 'answer', socket, answer }));
+        else reply({ type: 'failed', socket, code: 'ETIMEDOUT' });
+      }),
     );
   }
 

@@ -8,6 +8,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { ChildRequest } from '../../../kubernetes/ports/container-thread.ts';
+import { variablesOfImage } from '../../../kubernetes/ports/server-catalog.ts';
 import type { CheckedContainer, ContainerCheck } from '../../../lab/common/lab-additions.ts';
 import { parseReference } from '../../../node/images/reference.ts';
 import { asShellPath, isWithin } from '../../../platform/nodejs/project-paths.ts';
@@ -17,6 +18,7 @@ import { environmentOf, imagePath } from '../../containers/programs/environment.
 import { findImage } from '../../containers/programs/images.ts';
 import { dockerfileIn, type OpenProject } from './dockerfile-project.ts';
 import { type ContainerPlan, checkedOptions, openProject, planContainer, warnOnce } from './image-project.ts';
+import { newerNode } from './newer-versions.ts';
 import { isOmitted } from './omitted-paths.ts';
 import { addOnProblems, installProblems, spawnerProblem } from './package-checks.ts';
 import type { ContainerCommand } from './project-place.ts';
@@ -24,6 +26,7 @@ import { projectPathOf, type ReadFile, readIfFile, viewOf } from './project-view
 import {
   missingImage,
   planShellImage,
+  type ShellImage,
   serverCommandsOf,
   simulatedImageOf,
   unmappedRemedy,
@@ -59,6 +62,7 @@ export function checkContainer(
     }
   }
   if (!isSimulated) {
+    if (found.type === 'node') return { ...nothing, differences: newerNode(image) };
     const isKnown = found.type !== 'unknown' || parseReference(image) !== null;
     return isKnown
       ? nothing
@@ -66,14 +70,17 @@ export function checkContainer(
   }
   const own = simulatedImageOf(image, images);
   if (own.type !== 'shell') return own.type === 'refused' ? refusing(own.message) : nothing;
-  return combined(container, (spec) => {
-    const plan = planShellImage(own, spec);
-    if (plan.type === 'refused') return { refusal: plan.message, started: [], problems: [] };
-    const place = { workingDirectory: spec.workingDirectory || '/', look: (path: string) => inVolume(container, path) };
-    const programs = { dialect: own.dialect, viewAt: null, serverCommands: serverCommandsOf(own.server) };
-    const env = environmentOf(spec, imagePath, '/root');
-    return { refusal: null, ...rehearse({ argv: plan.argv, env, tools: networkCommands, ...place, ...programs }) };
-  });
+  return combined(container, (spec) => predictShellImage(own, spec, container));
+}
+
+export function predictShellImage(own: ShellImage, spec: ContainerCommand, container: CheckedContainer): Prediction {
+  const plan = planShellImage(own, spec);
+  if (plan.type === 'refused') return { refusal: plan.message, started: [], problems: [] };
+  const workingDirectory = spec.workingDirectory || (own.server?.workingDirectory ?? '/');
+  const place = { workingDirectory, look: (path: string) => inVolume(container, path) };
+  const programs = { dialect: own.dialect, viewAt: null, serverCommands: serverCommandsOf(own.server) };
+  const env = environmentOf(spec, imagePath, '/root', variablesOfImage(own.server, container.image));
+  return { refusal: null, ...rehearse({ argv: plan.argv, env, tools: networkCommands, ...place, ...programs }) };
 }
 
 function refusing(message: string): ContainerCheck {
@@ -102,7 +109,11 @@ function checkProject(opened: OpenProject, container: CheckedContainer, isSimula
   const warning = dockerfileWarning(opened, container);
   const differences =
     warning === null ? [] : [{ name: `the image ${container.image} runs as a module`, reason: warning }];
-  return { refusals, problems: [...ofPackages, ...problems], differences };
+  return {
+    refusals,
+    problems: [...ofPackages, ...problems],
+    differences: [...differences, ...newerNode(opened.baseImage ?? '')],
+  };
 }
 
 function moduleProblems(

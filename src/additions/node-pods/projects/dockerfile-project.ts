@@ -3,23 +3,28 @@
  * folder on this machine with the image's code. Nothing is built: the Dockerfile is only read, to find the command and
  * the paths at which the container expects these files.
  */
+
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { utf8Text } from '../../../base/bytes.ts';
-import type { ContainerProject, Omissions } from '../../../kubernetes/ports/container-thread.ts';
+import type { ContainerProject, Omissions, ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
 import { foldersAround, isWithin, packageFolderOf } from '../../../platform/nodejs/project-paths.ts';
 import { type DockerfileImage, defaultDockerfile, readDockerfile } from '../../containers/images/dockerfile-image.ts';
 import type { ImageConfig } from '../../containers/images/manifest.ts';
 import { canBuild, namesIn } from '../../containers/images/omitted-files.ts';
+import { packagesBesideProduction } from '../../containers/images/omitted-packages.ts';
 import { type BuildContext, layoutOf, type ProjectLayout } from '../../containers/images/project-layout.ts';
 import { imagePath } from '../../containers/programs/environment.ts';
+import { developmentPackages } from './development-packages.ts';
 import { isFreeFor } from './project-place.ts';
-import { readIfFile } from './project-view.ts';
+import { projectPathOf, readIfFile } from './project-view.ts';
 
 export interface OpenProject {
   readonly project: ContainerProject;
   /** Null if the image is mapped to a module. */
   readonly config: ImageConfig | null;
+  /** What the Dockerfile builds on. */
+  readonly baseImage?: string;
 }
 
 /** Where the project is shown if it cannot be where the image has it. */
@@ -58,21 +63,26 @@ export function openDockerfileProject(mapped: string, asked: string, mounts: rea
     .filter((copy) => isFree(copy.path))
     .toReversed();
   const alias = layout.alias === null ? null : resolve(layout.alias);
-  const omitted = file === undefined ? {} : { omissions: omissionsOf(image, file, folder, layout) };
   const workingDirectory = resolve(layout.workingDirectory);
-  const place = { folder, alias, copies, workingDirectory, ...omitted };
+  const shown = { folder, alias, copies, workingDirectory };
+  const place = file === undefined ? shown : { omissions: omissionsOf(image, file, shown, layout), ...shown };
   const unbuilt = layout.unbuilt.map((source) => source.slice(1));
-  return { config, project: { place, main: null, mounts, unbuilt, lacks, dialect } };
+  return { config, baseImage: image.baseImage, project: { place, main: null, mounts, unbuilt, lacks, dialect } };
 }
 
 /** As in Docker, rules beside the Dockerfile take precedence. */
-function omissionsOf(image: DockerfileImage, file: string, folder: string, layout: ProjectLayout): Omissions {
+function omissionsOf(image: DockerfileImage, file: string, place: ProjectPlace, layout: ProjectLayout): Omissions {
+  const { folder, workingDirectory } = place;
+  const dockerignore = readIfFile(`${file}.dockerignore`) ?? readIfFile(join(folder, '.dockerignore')) ?? '';
+  const named = packagesBesideProduction(image, dockerignore);
+  const projects = new Set([folder, dirname(projectPathOf(place, workingDirectory, 'package.json'))]);
   const runs = image.stages.flatMap((stage) => stage?.runs ?? []);
   const manifests = [folder, dirname(file)].flatMap((each) => readIfFile(join(each, 'package.json')) ?? []);
   const unpacks = (steps: DockerfileImage['steps']): boolean =>
     steps.some((step) => step.type === 'copy' && step.unpacks && step.sources.some((each) => archive.test(each)));
   return {
-    dockerignore: readIfFile(`${file}.dockerignore`) ?? readIfFile(join(folder, '.dockerignore')) ?? '',
+    dockerignore,
+    packages: named === null ? [] : developmentPackages([...projects], named),
     copied: layout.copied,
     named: namesIn(runs),
     lastStageBuilds: layout.bringsMore || canBuild(image.runs, manifests) || unpacks(image.steps),

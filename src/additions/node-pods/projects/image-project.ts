@@ -3,6 +3,7 @@
  * option `images` names a module, a folder or a Dockerfile on this machine for it, and its project is the folder with
  * that code. The runtimes on threads and in simulation both use this file.
  */
+
 import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -19,6 +20,7 @@ import { type ProjectLaunch, planCommand, planMappedLaunch } from '../../contain
 import { environmentOf, imagePath } from '../../containers/programs/environment.ts';
 import { signalNamed } from '../../shell/interpreter/process.ts';
 import { isBuildable, type OpenProject, openDockerfileProject } from './dockerfile-project.ts';
+import { lacksPackage } from './omitted-paths.ts';
 import { type ContainerCommand, placeProject } from './project-place.ts';
 import { projectPathOf, type ReadFile, viewOf } from './project-view.ts';
 
@@ -81,7 +83,11 @@ export function startOfModule(
   const place = { ...shared, workingDirectory };
   const options = checkedOptions(execArgv, env, (file) => read(projectPathOf(place, directory, file)));
   const isMapped = main !== null && path === realpathSync(fileURLToPath(main));
-  return { url: isMapped ? main : pathToFileURL(path).href, isMapped, args, execArgv, place, ...options };
+  if (options.resolver === 'tsx' && lacksPackage(place, 'tsx'))
+    throw new Error("Cannot find package 'tsx', because the image has no devDependencies: move it to dependencies");
+  // TypeScript that is mapped without its Dockerfile stands for what a build makes of it.
+  const resolver = main !== null && /\.[cm]?tsx?$/.test(path) ? 'tsx' : options.resolver;
+  return { url: isMapped ? main : pathToFileURL(path).href, isMapped, args, execArgv, place, ...options, resolver };
 }
 
 /** Reads the options of Node.js. Throws an error with a message for users. */

@@ -11,6 +11,7 @@ import { omissionTest } from '../../containers/images/omitted-files.ts';
 /** The original functions are saved, because the patched `node:fs` of a pod calls this file. */
 const { existsSync, statSync } = fs;
 const tests = new WeakMap<Omissions, ReturnType<typeof omissionTest>>();
+const packageFolders = new WeakMap<Omissions, ReadonlySet<string>>();
 
 /** Returns whether a path of the machine leads to or through a file of the project that the image lacks. */
 export function isOmitted(path: string, { folder, omissions }: Pick<ProjectPlace, 'folder' | 'omissions'>): boolean {
@@ -26,4 +27,19 @@ export function isOmitted(path: string, { folder, omissions }: Pick<ProjectPlace
     if (test(source, () => existsSync(own) && statSync(own).isDirectory())) return existsSync(own);
   }
   return false;
+}
+
+/** Returns the name of the package around a file of the machine if the image lacks that package, or else null. */
+export function omittedPackageOf(file: string, { omissions }: Pick<ProjectPlace, 'omissions'>): string | null {
+  if (omissions === undefined || omissions.packages.length === 0) return null;
+  const folders = packageFolders.get(omissions) ?? new Set(omissions.packages);
+  packageFolders.set(omissions, folders);
+  const [folder = '', name = ''] = /^.*[/\\]node_modules[/\\]((?:@[^/\\]+[/\\])?[^/\\]+)/.exec(file) ?? [];
+  return folders.has(folder) ? name.replace('\\', '/') : null;
+}
+
+/** Returns whether the project has installed a package that its image lacks. */
+export function lacksPackage({ omissions }: Pick<ProjectPlace, 'omissions'>, name: string): boolean {
+  const end = join(sep, 'node_modules', name);
+  return omissions?.packages.some((folder) => folder.endsWith(end)) === true;
 }

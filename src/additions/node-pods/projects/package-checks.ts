@@ -43,7 +43,8 @@ function dependenciesOf(folder: string): readonly string[] {
   return Object.keys(manifestIn(folder, readIfFile)?.dependencies ?? {});
 }
 
-function installed(name: string, folder: string): string | undefined {
+/** Returns the folder of the package that a file in `folder` gets by a name. */
+export function installed(name: string, folder: string): string | undefined {
   return foldersAround(folder)
     .map((each) => join(each, 'node_modules', name))
     .find((path) => existsSync(path));

@@ -16,7 +16,7 @@ import {
   withoutAlias,
 } from '../../../platform/nodejs/project-paths.ts';
 import type { PackageManifest, ProjectView } from '../../containers/images/project-launch.ts';
-import { isOmitted } from './omitted-paths.ts';
+import { isOmitted, lacksPackage, omittedPackageOf } from './omitted-paths.ts';
 
 /** Returns the content of a file of the container, or null if there is none. */
 export type ReadFile = (path: string) => string | null;
@@ -27,8 +27,12 @@ export interface Manifest extends PackageManifest {
   readonly dependencies?: object;
   readonly devDependencies?: object;
   readonly optionalDependencies?: object;
+  readonly peerDependencies?: object;
+  readonly workspaces?: readonly string[] | { readonly packages: readonly string[] };
 }
 
+/** The shell has these in place of the bins of packages. */
+const ofPackages = ['tsx', 'cross-env'];
 const extensions = ['', '.js', '.json'];
 
 /** `directory` is the working directory of a process. */
@@ -51,7 +55,7 @@ export function viewOf(project: ContainerProject, directory: string, read: ReadF
   return {
     main,
     unbuilt,
-    lacks,
+    lacks: [...lacks, ...ofPackages.filter((name) => lacksPackage(place, name))],
     hasShell: dialect !== null,
     nodeVersion: process.version,
     readsArguments: () => /\b(?:container|args|argv|parseArgs)\b/.test(readIfFile(main ?? '') ?? ''),
@@ -64,7 +68,10 @@ export function viewOf(project: ContainerProject, directory: string, read: ReadF
       const isOfProject = isWithin(path, place.folder) && !volumesAround(path).some((at) => isWithin(at, place.folder));
       return isOfProject ? 'project' : 'volume';
     },
-    binNamed: (name) => binNamed(name, inProject(dirname(pathOf('package.json'))), main),
+    binNamed(name) {
+      const file = binNamed(name, inProject(dirname(pathOf('package.json'))), main);
+      return file === null || omittedPackageOf(file, place) !== null ? null : file;
+    },
     firstLineOf: (file) => (read(file) ?? readIfFile(file))?.split('\n', 1)[0] ?? '',
     package: packageAround,
   };

@@ -2,13 +2,8 @@
  * Compares the version that the tag of a container image names with the version of the real server, such as PostgreSQL,
  * that is installed on the machine and runs in place of the image.
  */
+import { majorOf } from '../../../kubernetes/ports/server-catalog.ts';
 import type { ToolCall } from './server.ts';
-
-/** Returns null if the tag names no version. */
-export function majorOf(image: string): number | null {
-  const [, major] = /^[^@]*:(\d+)[^/@]*(?:@|$)/.exec(image) ?? [];
-  return major === undefined ? null : Number(major);
-}
 
 /** Records the version for a failure file, and warns if the image asks for another major one. */
 export function reportVersion({ server, image, output, simulation }: ToolCall, version: string): void {

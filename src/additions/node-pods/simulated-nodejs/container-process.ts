@@ -96,6 +96,7 @@ export class ContainerProcess {
         process: this.#process,
         disk: diskOf(files, start.place),
         url: start.url,
+        resolver: start.resolver,
         refuseAddOn,
       }),
       loadAddOn: (url) => loadPureAddOn(url, this.loop) ?? this.#parts.modules.addOns.load(url),
@@ -274,6 +275,7 @@ export function ownStart(args: readonly string[], env: ProjectStart['env'], work
     execArgv: [],
     flags: [],
     preloads: [],
+    resolver: 'node',
     ignored: [],
   };
 }

@@ -17,7 +17,7 @@ import type { ClockReading } from '../../../runtime/actor/input.ts';
 import type { ScopeSimulation } from '../../../runtime/ports/actor-scopes.ts';
 import type { SystemCalls } from '../../../runtime/sim/disk/system-calls.ts';
 import type { Network, NetworkHost } from '../network/network.ts';
-import { type BoundSocket, type Router, SocketStack } from '../network/socket-stack.ts';
+import { type BoundSocket, type LookupGuard, type Router, SocketStack } from '../network/socket-stack.ts';
 import { namesOf } from './net/names.ts';
 import { ProcessNetwork } from './net/process-network.ts';
 
@@ -35,6 +35,8 @@ export interface LoopOptions {
   readonly random: Random;
   readonly host: NetworkHost;
   readonly router: Router;
+  /** Absent if no NetworkPolicy can apply. */
+  readonly mayLookUp?: LookupGuard;
 }
 
 /** What the loop of a container has, unlike that of a prober or a gateway. */
@@ -86,8 +88,8 @@ export class EventLoop {
   #busyUntilMs = 0;
   #isAlive = true;
 
-  constructor({ simulation, clock, random, host, router }: LoopOptions, program?: LoopProgram) {
-    const stack = new SocketStack(simulation.network, host, router, (event) => this.#receive(event));
+  constructor({ simulation, clock, random, host, router, mayLookUp }: LoopOptions, program?: LoopProgram) {
+    const stack = new SocketStack(simulation.network, host, router, (event) => this.#receive(event), mayLookUp);
     const originMs = program === undefined ? 0 : Math.floor(clock.now().monotonicMs) - startupMs;
     const read = (): ClockReading => {
       const { monotonicMs, wallMs } = clock.now();

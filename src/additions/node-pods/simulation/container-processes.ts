@@ -5,7 +5,12 @@
 import { must } from '../../../base/assert.ts';
 import type { ChildEvents, ChildProcess, ChildRequest } from '../../../kubernetes/ports/container-thread.ts';
 import type { ProgramSpec } from '../../../kubernetes/ports/programs-port.ts';
-import { entryPointOf, serverClients, serverOfTool } from '../../../kubernetes/ports/server-catalog.ts';
+import {
+  entryPointOf,
+  serverClients,
+  serverOfTool,
+  variablesOfImage,
+} from '../../../kubernetes/ports/server-catalog.ts';
 import { unscoped } from '../../../platform/nodejs/scopes/scope.ts';
 import type { SystemCalls } from '../../../runtime/sim/disk/system-calls.ts';
 import { baseName } from '../../containers/images/launch.ts';
@@ -114,7 +119,8 @@ export class ContainerProcesses {
     }
     const plan = planShellImage(image.content, spec);
     if (plan.type === 'refused') throw new Error(`cannot run the command: ${plan.message}`);
-    const own = { env: environmentOf(spec, imagePath, '/root'), stopSignal: 'SIGTERM' };
+    const ofImage = variablesOfImage(image.content.server, image.name);
+    const own = { env: environmentOf(spec, imagePath, '/root', ofImage), stopSignal: 'SIGTERM' };
     if (!plan.isServer) return { ...own, argv: plan.argv, program: null };
     return { ...own, argv: plan.argv.slice(1), program: { type: 'server', name: baseName(plan.argv[0] ?? '') } };
   }

@@ -84,7 +84,11 @@ export class NodePrograms {
     this.#address = must(node.settings.hostAddress, 'a simulated node has an address');
     this.#routes = new NodeRoutes(world.random, world.simulation.nowMs);
     const options = this.#loopOptions({ address: this.#address, end: null, name: null });
-    this.#kubelet = new EventLoop({ ...options, router: (_, to, found) => found([to]) });
+    this.#kubelet = new EventLoop({
+      ...options,
+      router: (_, to, found) => found([to]),
+      mayLookUp: (found) => found(true),
+    });
   }
 
   running(): readonly RealPod[] {
@@ -350,7 +354,8 @@ export class NodePrograms {
       to.host === settings.apiService
         ? found(this.#world.gatewaysFor(host))
         : this.#routes.route(host.address, protocol, to, found);
-    return { simulation, clock, host, router, random: new Random(random.uint32(), host.address) };
+    const mayLookUp: LoopOptions['mayLookUp'] = (found) => this.#routes.mayLookUp(host.address, found);
+    return { simulation, clock, host, router, mayLookUp, random: new Random(random.uint32(), host.address) };
   }
 
   #emit(event: ProgramsEvent): void {

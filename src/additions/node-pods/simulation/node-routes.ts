@@ -7,7 +7,7 @@ import { defaultServiceNetwork } from '../../../base/service-network.ts';
 import { isPermitted, unlimited } from '../../../kubernetes/ports/connection-rules.ts';
 import { type ConnectionLimits, type RouteChanges, routeKey } from '../../../kubernetes/ports/routes.ts';
 import { RouteTable } from '../../../node/network/route-table.ts';
-import type { Router } from '../network/socket-stack.ts';
+import type { LookupGuard, Router } from '../network/socket-stack.ts';
 
 export class NodeRoutes {
   readonly #table: RouteTable;
@@ -15,6 +15,8 @@ export class NodeRoutes {
   #limits: ConnectionLimits = null;
   /** The connections that wait for the first routes. */
   #waiting: (() => void)[] | null = [];
+  /** The queries of new pods, whose policies have yet to be evaluated. */
+  readonly #queries: (() => void)[] = [];
 
   constructor(random: Random, nowMs: () => number) {
     this.#table = new RouteTable(random);
@@ -25,9 +27,16 @@ export class NodeRoutes {
     const waiting = this.#waiting ?? [];
     this.#table.apply(changes);
     if (changes.limits !== undefined) this.#limits = changes.limits;
+    for (const retry of this.#queries.splice(0)) retry();
     if (!changes.isWhole) return;
     this.#waiting = null;
     for (const retry of waiting) retry();
+  }
+
+  mayLookUp(client: string, ...[found]: Parameters<LookupGuard>): void {
+    const rules = this.#limits === null ? unlimited : this.#limits[client];
+    if (rules === undefined) this.#queries.push(() => this.mayLookUp(client, found));
+    else found(rules.isNameServerDenied !== true);
   }
 
   route(client: string, ...[protocol, to, found]: Parameters<Router>): void {

@@ -1,13 +1,15 @@
 /**
  * Runs in the worker thread of a container. It holds and delays the thread's DNS queries according to the network
- * faults that were injected for its pod. Node.js sends these queries from native code, which bypasses the patched
- * sockets, so they have to wait before they are handed to Node.js.
+ * faults that were injected for its pod, and fails those that its NetworkPolicies deny. Node.js sends these queries
+ * from native code, which bypasses the patched sockets, so they have to wait before they are handed to Node.js.
  */
+
 import type { ResolverOptions } from 'node:dns';
 import { nameServerEnd } from '../../../kubernetes/ports/pod-faults.ts';
 import { requireInternals } from '../../../platform/nodejs/internals.ts';
 import { replace } from '../../../platform/nodejs/patch.ts';
 import type { ContainerFaults } from '../container/container-faults.ts';
+import type { ServiceRoutes } from '../container/service-routes.ts';
 
 interface Query {
   oncomplete(error: string): void;
@@ -18,6 +20,7 @@ type Channel = Record<string, (this: Channel, query: Query, name: string) => num
 
 export class FaultyQueries {
   readonly #faults: ContainerFaults;
+  readonly #routes: ServiceRoutes;
   readonly #defaultTimeoutMs: () => number;
   /** The time after which all tries of a query have failed, by resolver. */
   readonly #timeoutsMs = new WeakMap<Channel, number>();
@@ -25,8 +28,9 @@ export class FaultyQueries {
   readonly #waiting = new WeakMap<Channel, Set<(error: string) => void>>();
   #isInstalled = false;
 
-  constructor(faults: ContainerFaults, defaultTimeoutMs: () => number) {
+  constructor(faults: ContainerFaults, routes: ServiceRoutes, defaultTimeoutMs: () => number) {
     this.#faults = faults;
+    this.#routes = routes;
     this.#defaultTimeoutMs = defaultTimeoutMs;
   }
 
@@ -58,6 +62,7 @@ export class FaultyQueries {
     this.#waiting.set(channel, waiting);
     let isHeld = false;
     let result = 0;
+    let cancel = (): void => {};
     const fail = (error: string): void => {
       cancel();
       waiting.delete(fail);
@@ -71,7 +76,11 @@ export class FaultyQueries {
     };
     waiting.add(fail);
     const timeoutMs = this.#timeoutsMs.get(channel) ?? this.#defaultTimeoutMs();
-    const cancel = this.#faults.roundTrip({ linkOf: (links) => links.to(nameServerEnd), timeoutMs, go });
+    this.#routes.mayLookUp((isPermitted) => {
+      if (!waiting.has(fail)) return;
+      if (isPermitted) cancel = this.#faults.roundTrip({ linkOf: (links) => links.to(nameServerEnd), timeoutMs, go });
+      else fail('ETIMEOUT');
+    });
     isHeld = true;
     return result;
   }

@@ -1,10 +1,14 @@
 /** Lets `require` and `import` in the thread of a container find the same files as `node:fs`. */
+
 import Module from 'node:module';
 import { dirname, isAbsolute, resolve, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import type { ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
 import { type InternalModule, requireInternals } from '../../../platform/nodejs/internals.ts';
 import { asLoader } from '../../../platform/nodejs/loader-reads.ts';
 import { replace } from '../../../platform/nodejs/patch.ts';
+import { omittedPackageError, omittedPackageRemedy } from '../modules/import-error.ts';
+import { omittedPackageOf } from '../projects/omitted-paths.ts';
 import type { PodPaths } from './pod-paths.ts';
 
 interface ResolveContext {
@@ -20,7 +24,12 @@ interface WithHooks {
 
 const relativeForm = /^\.\.?(?:[/\\]|$)/;
 
-export function loadFromVolumes(paths: PodPaths): void {
+export function loadFromVolumes(paths: PodPaths, place: ProjectPlace | null): void {
+  const refuseOmitted = (file: string, importer: string, kind: 'import' | 'require'): string => {
+    const name = place === null ? null : omittedPackageOf(file, place);
+    if (name !== null) throw omittedPackageError(name, importer, kind);
+    return file;
+  };
   const internal = requireInternals('module loaders') as InternalModule;
   const resolveFilename = asLoader(internal._resolveFilename.bind(Module));
   /** A module in a volume finds the packages around its mount paths. */
@@ -41,9 +50,11 @@ export function loadFromVolumes(paths: PodPaths): void {
       isMoved && !isPath
         ? Object.create(parent ?? null, { paths: { value: packagesOf(parent?.filename ?? '') } })
         : parent;
-    return resolveFilename(asked, requirer, isMain, folders ? { ...options, paths: folders } : options);
+    const found = resolveFilename(asked, requirer, isMain, folders ? { ...options, paths: folders } : options);
+    return refuseOmitted(found, parent?.filename ?? from, 'require');
   });
   // Before Node.js 22.15, hooks for `import` need a further thread for each container.
+  if (!('registerHooks' in Module)) registerOmissions(place?.omissions?.packages ?? []);
   (Module as WithHooks).registerHooks?.({
     resolve(specifier, context, next) {
       if ([...context.conditions].includes('require') || !context.parentURL?.startsWith('file:'))
@@ -53,10 +64,27 @@ export function loadFromVolumes(paths: PodPaths): void {
       const found = /^(?:\.{0,2}\/|file:)/.test(specifier)
         ? asLoader(next)(moved(new URL(specifier, parentURL), findModule), context)
         : asLoader(next)(specifier, { ...context, parentURL });
-      if (found.url.startsWith('file:')) paths.addModule(fileURLToPath(found.url));
+      if (found.url.startsWith('file:'))
+        paths.addModule(refuseOmitted(fileURLToPath(found.url), fileURLToPath(parentURL), 'import'));
       return found;
     },
   });
+}
+
+/** Only an image that lacks packages pays for that thread. Its hook cannot import a file of this package. */
+function registerOmissions(folders: readonly string[]): void {
+  if (folders.length === 0) return;
+  const source = `let omitted, remedy;
+    export const initialize = (data) => void ([omitted, remedy] = data);
+    export async function resolve(specifier, context, next) {
+      const found = await next(specifier, context);
+      const [folder, name] = /^.*[/]node_modules[/]((?:@[^/]+[/])?[^/]+)/.exec(found.url) ?? [];
+      if (!omitted.has(folder)) return found;
+      const message = "Cannot find package '" + name + "' imported from " + context.parentURL + remedy;
+      throw Object.assign(new Error(message), { code: 'ERR_MODULE_NOT_FOUND' });
+    }`;
+  const data = [new Set(folders.map((folder) => pathToFileURL(folder).href)), `\n${omittedPackageRemedy}`];
+  Module.register(`data:text/javascript,${encodeURIComponent(source)}`, { data });
 }
 
 function moved(url: URL, move: (path: string) => string): string {

@@ -12,6 +12,7 @@ import { publishPatches, replace } from '../../../platform/nodejs/patch.ts';
 import type { ContainerFaults } from '../container/container-faults.ts';
 import { ContainerPaths } from '../container/container-paths.ts';
 import { type AskServers, type Family, PodNames, readNameFile } from '../container/pod-names.ts';
+import type { ServiceRoutes } from '../container/service-routes.ts';
 import { FaultyQueries } from './faulty-queries.ts';
 
 type Callback = (error: Error | null, found?: string | readonly LookupAddress[], family?: number) => void;
@@ -29,9 +30,9 @@ const sharedResolver = [
  * Redirects the name lookups of this thread to the name servers in its container's files. Until the program resolves a
  * name, this sends no question and opens no socket.
  */
-export function resolveAsPod(startup: ContainerStartup, faults: ContainerFaults): void {
+export function resolveAsPod(startup: ContainerStartup, faults: ContainerFaults, routes: ServiceRoutes): void {
   const paths = new ContainerPaths(startup);
-  const queries = new FaultyQueries(faults, () => names.servers.timeoutMs * names.servers.attempts);
+  const queries = new FaultyQueries(faults, routes, () => names.servers.timeoutMs * names.servers.attempts);
   const names: PodNames = new PodNames(
     (path) => readNameFile(paths.find('/', path).host),
     startup.nameServer,

@@ -43,7 +43,7 @@ export function becomePod(
   leadToServices(routes, faults);
   // This comes last, so that it sees the addresses that the program has asked for, and not the endpoints of Services.
   confineToPod(new PodAddresses(startup, ports, servedByCluster(startup, routes, faults)));
-  resolveAsPod(startup, faults);
+  resolveAsPod(startup, faults, routes);
   if (startup.start.type === 'module') showPod(startup, startup.start.url, port, ports);
   if (startup.node?.isChild) passInput(container);
   replace(globalThis as { container?: Container }, 'container', container);
@@ -103,7 +103,7 @@ function showMachine(startup: ContainerStartup, moduleUrl: string, ports: PortTa
   confineFiles(paths);
   confineNativeFiles(paths);
   confineUnixSockets(paths, startup.address);
-  loadFromVolumes(paths);
+  loadFromVolumes(paths, startup.node?.project ?? null);
   keepOwnTimeZone();
   replace(os, 'hostname', () => startup.hostname);
   replace(os, 'homedir', () => process.env['HOME'] ?? '/root');

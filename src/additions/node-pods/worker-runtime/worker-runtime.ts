@@ -7,6 +7,7 @@ import { mkdirSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { ContainerStartup } from '../../../kubernetes/ports/container-thread.ts';
 import type { MountedImage, ProgramSpec, SandboxSpec } from '../../../kubernetes/ports/programs-port.ts';
+import { variablesOfImage } from '../../../kubernetes/ports/server-catalog.ts';
 import { parseReference } from '../../../node/images/reference.ts';
 import { ContainerPath, withPathAsText } from '../../../platform/system/container-path.ts';
 import type { ImageStore, StoredImage } from '../../containers/image-store/image-store.ts';
@@ -234,7 +235,9 @@ export class WorkerRuntime implements ProgramRuntime {
     const { container, command, args } = spec;
     const root = this.#node.folders.root(container);
     const mounts = this.#node.folders.mounts(container);
-    const env = environmentOf(spec, imagePath, '/root', config?.env);
+    const image = this.#serverOf(spec)?.image ?? '';
+    const ofImage = config?.env ?? variablesOfImage(serverOfImage(image, this.#node.settings.images), image);
+    const env = environmentOf(spec, imagePath, '/root', ofImage);
     if (config !== null) {
       const asked = { isExec: spec.image === null, command, args, workingDirectory, path: env['PATH'] ?? '', mounts };
       return inPulledImage(startOfImage(root, config, asked), env, { root, mounts, workingDirectory });

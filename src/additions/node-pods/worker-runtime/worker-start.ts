@@ -96,8 +96,8 @@ export function inPulledImage(started: ImageStart, env: Variables, place: Root):
 }
 
 function withOptions(
-  { env: { NODE_OPTIONS: variable, ...env }, flags, preloads }: Omit<NodeOptions, 'type'>,
-  rest: Omit<NodeStartup, 'flags' | 'preloads' | 'variable'>,
+  { env: { NODE_OPTIONS: variable, ...env }, flags, preloads, resolver }: Omit<NodeOptions, 'type'>,
+  rest: Omit<NodeStartup, 'flags' | 'preloads' | 'resolver' | 'variable'>,
 ): Pick<WorkerStart, 'env' | 'node'> {
-  return { env, node: { flags, preloads, variable, ...rest } };
+  return { env, node: { flags, preloads, resolver, variable, ...rest } };
 }

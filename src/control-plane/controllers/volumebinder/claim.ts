@@ -3,15 +3,14 @@
  * Models kubernetes pkg/controller/volume/persistentvolume/pv_controller.go syncClaim, syncUnboundClaim and
  * syncBoundClaim.
  */
+
 import { annotationsOf, isBeingDeleted, nameOf } from '../../../kubernetes/api/object-meta.ts';
 import {
   bindCompletedAnnotation,
   classNameOf,
-  hasAccessModes,
   isClassOpen,
   isKeptFor,
-  isLargeEnough,
-  isVolumeModeEqual,
+  mismatchOf,
   selectedNodeAnnotation,
 } from '../../../kubernetes/kinds/persistentvolume/matching.ts';
 import type { PersistentVolume } from '../../../kubernetes/kinds/persistentvolume/types.ts';
@@ -91,13 +90,6 @@ function reconcileNamed({ claim, named }: ClaimObserved): Plan {
   const mismatch = mismatchOf(claim, named);
   if (mismatch === null) return bind(claim, named);
   return waiting(claim, warning(claim, 'VolumeMismatch', `Cannot bind to requested volume ${name}: ${mismatch}`));
-}
-
-function mismatchOf(claim: PersistentVolumeClaim, volume: PersistentVolume): string | null {
-  if (!isLargeEnough(volume, claim)) return 'requested PV is too small';
-  if (classNameOf(volume) !== classNameOf(claim)) return 'storageClassName does not match';
-  if (!isVolumeModeEqual(volume, claim)) return 'incompatible volumeMode';
-  return hasAccessModes(volume, claim) ? null : 'incompatible accessMode';
 }
 
 function reconcileOpen(observed: ClaimObserved, { memory }: ReconcileContext<Reservations>): Plan {

@@ -72,7 +72,11 @@ function make(
   });
 }
 
-function problemWith({ spec }: PersistentVolumeClaim, { provisioner, parameters = {} }: StorageClass): string | null {
+/** Returns why a provisioner of this cluster cannot create the volume of a claim, or null. */
+export function problemWith(
+  { spec }: PersistentVolumeClaim,
+  { provisioner, parameters = {} }: StorageClass,
+): string | null {
   const mode = (spec.accessModes ?? []).find((each) => !accessModes.includes(each));
   if (mode !== undefined)
     return `access mode ${mode} is not supported: ${provisioner} supports ${accessModes.join(', ')}`;

@@ -10,6 +10,8 @@ import { readDocument, YamlError } from './read-document.ts';
 export interface StreamDocument {
   readonly tree: Json;
   readonly encoding: 'json' | 'yaml';
+  /** Returns the number of its first line that is neither empty nor a comment. */
+  readonly line: () => number;
   /** Returns the API server's message for each key that an object has twice. Lines count in the whole text. */
   readonly duplicates: () => readonly string[];
 }
@@ -34,7 +36,9 @@ function leadingObjects(text: string): { readonly objects: readonly StreamDocume
     const json = text.slice(index, end);
     const tree = jsonIn(json);
     if (tree === undefined) break;
-    objects.push({ tree, encoding: 'json', duplicates: () => duplicateFieldTexts(json) });
+    const start = index;
+    const line = (): number => positionAt(text, start).line;
+    objects.push({ tree, line, encoding: 'json', duplicates: () => duplicateFieldTexts(json) });
     index = skipSpaces(text, end);
   }
   return { objects, rest: objects.length === 0 && index < text.length ? 0 : index };
@@ -94,8 +98,9 @@ function documentsFrom(text: string, start: number): readonly StreamDocument[] {
 function documentIn(lines: readonly string[], linesBefore: number): StreamDocument {
   try {
     const { tree, rewritten } = readDocument(`${lines.join('\n')}\n`);
-    const moved = (message: string): string => message.replace(/\d+/, (line) => `${linesBefore + Number(line)}`);
-    return { tree, encoding: 'yaml', duplicates: () => rewritten.map(moved) };
+    const moved = (message: string): string => message.replace(/\d+/, (own) => `${linesBefore + Number(own)}`);
+    const line = (): number => linesBefore + 1 + lines.findIndex((each) => !/^\s*(?:#|$)/.test(each));
+    return { tree, line, encoding: 'yaml', duplicates: () => rewritten.map(moved) };
   } catch (error: unknown) {
     if (!(error instanceof YamlError) || error.line === 0) throw error;
     throw new YamlError(error.message, { line: linesBefore + error.line, column: error.column }, error.code);

@@ -19,6 +19,7 @@ import {
   quoted,
   setField,
 } from '../../api/json/json.ts';
+import { jsonText } from '../../api/json/json-text.ts';
 import type { AnyObject } from '../../api/object-meta.ts';
 import { objectOf } from '../../api/object-tree.ts';
 import type { FieldValidationMode } from '../../api/request.ts';
@@ -103,6 +104,13 @@ export function decodePart(tree: JsonObject, struct: StructSchema, path: string,
   return { object, unknown: walk.unknown, problem: walk.problem };
 }
 
+/** Names the first malformed value of an object, such as a quantity, because the message of Kubernetes does not. */
+export function malformedValueIn(tree: JsonObject, struct: StructSchema, schemas: Schemas): string | null {
+  const walk = new Walk(schemas);
+  walk.struct(tree, struct, '');
+  return walk.malformed ?? null;
+}
+
 /** Throws StatusError BadRequest if the tree has another kind or version. */
 export function checkType(tree: JsonObject, kind: GroupVersionKind): void {
   const actualKind = fieldOf(tree, 'kind') ?? '';
@@ -133,6 +141,8 @@ class Walk {
    */
   readonly tolerated: string[] = [];
   problem: string | undefined;
+  /** The path and the value of the first scalar that has the right type, but cannot be parsed. */
+  malformed: string | undefined;
   readonly #schemas: Schemas;
   readonly #fractions: ReadonlyMap<string, string>;
 
@@ -255,6 +265,7 @@ class Walk {
   #scalarProblem(raw: Json, problem: ScalarProblem, position: FieldPosition): Json {
     if (problem.type === 'wrongType') return this.#mismatch(raw, problem.goType, position);
     this.problem ??= problem.message;
+    this.malformed ??= `${position.path} is ${jsonText(raw)}`;
     return null;
   }
 

@@ -68,3 +68,11 @@ export function suits(volume: PersistentVolume, claim: PersistentVolumeClaim): b
   if (!hasAccessModes(volume, claim) || !isVolumeModeEqual(volume, claim)) return false;
   return (volume.spec?.volumeAttributesClassName ?? '') === (claim.spec?.volumeAttributesClassName ?? '');
 }
+
+/** Returns why a claim cannot be bound to the volume that it names, or null. */
+export function mismatchOf(claim: PersistentVolumeClaim, volume: PersistentVolume): string | null {
+  if (!isLargeEnough(volume, claim)) return 'requested PV is too small';
+  if (classNameOf(volume) !== classNameOf(claim)) return 'storageClassName does not match';
+  if (!isVolumeModeEqual(volume, claim)) return 'incompatible volumeMode';
+  return hasAccessModes(volume, claim) ? null : 'incompatible accessMode';
+}

@@ -46,6 +46,10 @@ export function howOf({ type, exitCode, isOutOfMemory }: ContainerEnd): string {
 export function obstacleIn(error: string): string | null {
   const [head] = error.split('\n');
   if (error.includes('ERR_NOT_SIMULATED')) return head ?? '';
-  const isMissing = /\b(ERR_)?MODULE_NOT_FOUND\b|^\w*Error: Cannot find (module|package) /.test(error);
-  return isMissing ? `${head}. Install and build the project` : null;
+  const isMissing = /\b(ERR_)?MODULE_NOT_FOUND\b|^\w*Error\b.*: (Cannot find (module|package)|Directory import) /.test(
+    error,
+  );
+  const [remedy = 'Install and build the project'] =
+    /^(?:Did you mean to import|The image has no) .*/m.exec(error) ?? [];
+  return isMissing ? `${head}. ${remedy}` : null;
 }

@@ -5,11 +5,14 @@
  */
 
 import { controllerOf, type KubeObject, nameOf, namespaceOf } from '../../../kubernetes/api/object-meta.ts';
+import type { PersistentVolumeClaim } from '../../../kubernetes/kinds/persistentvolumeclaim/types.ts';
 import { containersOf } from '../../../kubernetes/kinds/pod/references.ts';
 import type { Container, Pod } from '../../../kubernetes/kinds/pod/types.ts';
+import { probeCommandOf } from '../../../kubernetes/kinds/pod/variable-references.ts';
 import { builtInPod, type Manifests, templateOf, titleOf } from './evidence/containers.ts';
 import type { Doubt } from './evidence/rule.ts';
 import { startClaim, withDifferences } from './leaks.ts';
+import type { FleetingData } from './lost-data.ts';
 import { type Finding, type StressVerdict, unknownFinding, withAdvice } from './verdict.ts';
 
 /** The pods that one manifest describes. */
@@ -17,10 +20,10 @@ export interface PodGroup {
   readonly title: string;
   readonly namespace: string;
   readonly spec: Pod['spec'];
-  /** False for a CronJob that is not due, or a Deployment without replicas. */
-  readonly hasPods: boolean;
-  /** The claims that a StatefulSet makes. */
-  readonly ownClaims: readonly string[];
+  /** Empty for a CronJob that is not due, or a Deployment without replicas. */
+  readonly pods: readonly Pod[];
+  /** The templates of the claims that a StatefulSet makes. */
+  readonly ownClaims: readonly PersistentVolumeClaim[];
 }
 
 export type NeededKind = 'ConfigMap' | 'Secret' | 'PersistentVolumeClaim' | 'ServiceAccount';
@@ -51,7 +54,10 @@ export interface Obstacle {
 export interface Survey {
   readonly obstacles: readonly Obstacle[];
   readonly differences: readonly Doubt[];
+  readonly fleeting: readonly FleetingData[];
 }
+
+export const emptySurvey: Survey = { obstacles: [], differences: [], fleeting: [] };
 
 /** With the pods that existed at that time. */
 export interface PodSurvey extends Survey {
@@ -65,14 +71,15 @@ export function podGroupsOf({ pods, owners }: Manifests): readonly PodGroup[] {
     const owner = byUid.get(controllerOf(object)?.uid);
     return owner === undefined ? object : topOf(owner);
   };
-  const withPods = new Set(pods.map(topOf));
+  const podsOf = new Map<KubeObject, Pod[]>(all.map(({ object }) => [object, []]));
+  for (const pod of pods) podsOf.get(topOf(pod))?.push(pod);
   return all.flatMap(({ kind, object }) => {
     const spec = kind === 'pod' ? (object as Pod).spec : templateOf(object as never)?.spec;
     if (spec === undefined || topOf(object) !== object || builtInPod.test(nameOf(object))) return [];
     const namespace = namespaceOf(object);
     const title = titleOf(kind, object);
-    const { volumeClaimTemplates = [] } = object.spec as { readonly volumeClaimTemplates?: readonly KubeObject[] };
-    return { title, namespace, spec, hasPods: withPods.has(object), ownClaims: volumeClaimTemplates.map(nameOf) };
+    const { volumeClaimTemplates = [] } = object.spec as { readonly volumeClaimTemplates?: PodGroup['ownClaims'] };
+    return { title, namespace, spec, pods: podsOf.get(object) ?? [], ownClaims: volumeClaimTemplates };
   });
 }
 
@@ -97,7 +104,10 @@ export function needsOf({ spec, ownClaims }: PodGroup, fake: readonly string[] =
   const ofVolumes = (spec.volumes ?? []).flatMap(({ name, configMap, secret, projected, persistentVolumeClaim }) => [
     ...need('ConfigMap', configMap),
     ...need('Secret', { name: secret?.secretName, optional: secret?.optional }),
-    ...need('PersistentVolumeClaim', { name: persistentVolumeClaim?.claimName, optional: ownClaims.includes(name) }),
+    ...need('PersistentVolumeClaim', {
+      name: persistentVolumeClaim?.claimName,
+      optional: ownClaims.map(nameOf).includes(name),
+    }),
     ...(projected?.sources ?? []).flatMap((each) => [
       ...need('ConfigMap', each.configMap),
       ...need('Secret', each.secret),
@@ -161,15 +171,13 @@ export function mountedFiles(
   return Object.fromEntries(files);
 }
 
-export function execsOf({
-  startupProbe,
-  readinessProbe,
-  livenessProbe,
-  lifecycle,
-}: Container): readonly (readonly string[])[] {
-  return [startupProbe, readinessProbe, livenessProbe, lifecycle?.postStart, lifecycle?.preStop].flatMap((each) =>
-    each?.exec?.command === undefined ? [] : [each.exec.command],
+export function execsOf(container: Container): readonly (readonly string[])[] {
+  const { startupProbe, readinessProbe, livenessProbe, lifecycle } = container;
+  const ofProbes = [startupProbe, readinessProbe, livenessProbe].map(
+    (probe) => probe && probeCommandOf(probe, container),
   );
+  const ofHooks = [lifecycle?.postStart, lifecycle?.preStop].map((hook) => hook?.exec?.command);
+  return [...ofProbes, ...ofHooks].flatMap((command) => (command?.length ? [command] : []));
 }
 
 /** Each obstacle is listed once, with all places that have it. */

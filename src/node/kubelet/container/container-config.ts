@@ -11,12 +11,13 @@ import type {
   ResourceRequirements,
   VolumeMount,
 } from '../../../kubernetes/kinds/pod/types.ts';
+import { expand } from '../../../kubernetes/kinds/pod/variable-references.ts';
 import type { Volume } from '../../../kubernetes/kinds/pod/volume-types.ts';
 import type { ContainerConfig, Mount, MountedImage } from '../../../kubernetes/protocol/runtime.ts';
 import { notSimulatedPartOf, type PodScope } from '../context/pod-context.ts';
 import type { ContainerRecord } from './container-record.ts';
 import type { EnvFiles } from './env-files.ts';
-import { type Environment, environmentOf, expand } from './environment.ts';
+import { type Environment, environmentOf } from './environment.ts';
 import { privilegesOf } from './security.ts';
 
 const defaultTerminationMessagePath = '/dev/termination-log';

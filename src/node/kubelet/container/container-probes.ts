@@ -2,10 +2,12 @@
  * The probes of a running container: startup first, then readiness and liveness. A container that fails its startup or
  * liveness probe is stopped, and its restart policy decides what follows. Models kubernetes pkg/kubelet/prober.
  */
+
 import { utf8Text } from '../../../base/bytes.ts';
 import { isBeingDeleted, nameOf, namespaceOf } from '../../../kubernetes/api/object-meta.ts';
 import { probeActionOf, probeText } from '../../../kubernetes/client/probe-action.ts';
 import type { Probe } from '../../../kubernetes/kinds/pod/types.ts';
+import { probeCommandOf } from '../../../kubernetes/kinds/pod/variable-references.ts';
 import type { ProbeType } from '../../../kubernetes/protocol/probe-change.ts';
 import type { RuntimeFailure } from '../../../kubernetes/protocol/runtime.ts';
 import { addressOf, type PodScope } from '../context/pod-context.ts';
@@ -91,7 +93,7 @@ function carryOut(
   if (probe.exec !== undefined) {
     pass.call(
       'execSync',
-      { containerId, command: probe.exec.command ?? [], timeoutMs },
+      { containerId, command: probeCommandOf(probe, record.spec), timeoutMs },
       (reply, later) => {
         if (reply.type === 'unreachable') onResult(null, '', later);
         else if (reply.type === 'failed') onFailure(reply, later);

@@ -15,6 +15,7 @@ import type {
   EnvVarSource,
   KeySelector,
 } from '../../../kubernetes/kinds/pod/types.ts';
+import { expand } from '../../../kubernetes/kinds/pod/variable-references.ts';
 import type { Secret } from '../../../kubernetes/kinds/secret/strategy.ts';
 import { environmentField, resourceField } from '../context/downward.ts';
 import { addressOf, type EnvironmentScope } from '../context/pod-context.ts';
@@ -56,13 +57,6 @@ export function environmentOf(spec: Container, scope: EnvironmentScope, files: E
   }
   for (const [name, value] of services) if (!values.has(name)) values.set(name, value);
   return { type: 'made', values };
-}
-
-/** Replaces `$(NAME)` by the variable's value, if it is known, and `$$` by one dollar sign. */
-export function expand(text: string, valueOf: (name: string) => string | undefined): string {
-  return text.replace(/\$\$|\$\(([^)]*)\)/g, (found, name: string | undefined) =>
-    name === undefined ? '$' : (valueOf(name) ?? found),
-  );
 }
 
 function valueOfVariable(

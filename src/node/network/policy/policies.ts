@@ -6,6 +6,7 @@
  */
 
 import { assert } from '../../../base/assert.ts';
+import { defaultServiceNetwork, nameServerAddress } from '../../../base/service-network.ts';
 import { labelsOf, namespaceOf, type StringMap } from '../../../kubernetes/api/object-meta.ts';
 import {
   compileLabelSelector,
@@ -19,15 +20,31 @@ import type {
 } from '../../../kubernetes/kinds/networkpolicy/strategy.ts';
 import { isTerminalPhase } from '../../../kubernetes/kinds/pod/phase.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
-import type {
-  AllowedPeer,
-  AllowedPorts,
-  ConnectionRules,
-  PortRange,
+import {
+  type AllowedPeer,
+  type AllowedPorts,
+  type ConnectionRules,
+  isWithin,
+  type PortRange,
 } from '../../../kubernetes/ports/connection-rules.ts';
 
 const everywhere = ['0.0.0.0/0', '::/0'];
 const portMax = 65_535;
+const dnsPort = 53;
+/** The cluster's name server is no pod, but policies select it as they would the pods of CoreDNS. */
+const nameServer = {
+  metadata: { name: 'coredns', namespace: 'kube-system', labels: { 'k8s-app': 'kube-dns' } },
+  spec: { containers: [{ name: 'coredns', ports: [{ name: 'dns', containerPort: dnsPort, protocol: 'UDP' }] }] },
+} as unknown as Pod;
+/** Where other clusters have their name server, or a cache of it on each node. */
+const privateBlocks = [
+  '10.0.0.0/8',
+  '100.64.0.0/10',
+  '127.0.0.0/8',
+  '169.254.0.0/16',
+  '172.16.0.0/12',
+  '192.168.0.0/16',
+];
 
 interface CompiledPeer {
   /** Null for pods in the policy's own namespace. */
@@ -82,7 +99,22 @@ export class Policies {
     const allowed = limiting.flatMap((policy) =>
       (policy.egress ?? []).flatMap((rule) => this.#peersOf(policy.namespace, rule)),
     );
-    return { egress: limiting.length === 0 ? null : [itself, ...allowed], guarded: Object.fromEntries(guarded) };
+    const rules = { egress: limiting.length === 0 ? null : [itself, ...allowed], guarded: Object.fromEntries(guarded) };
+    return this.#mayLookUp(source, limiting) ? rules : { isNameServerDenied: true, ...rules };
+  }
+
+  /** `limiting` has the policies for the connections from `source`. A query uses UDP. */
+  #mayLookUp(source: Pod, limiting: readonly CompiledPolicy[]): boolean {
+    const guards = this.#policies.filter((policy) => policy.ingress !== null && selects(policy, nameServer));
+    const allows = (namespace: string, { ports, peers }: CompiledRule): boolean => {
+      const isMeant = (peer: CompiledPeer): boolean =>
+        peer.block === null ? this.#isMeant(namespace, peer, nameServer) : hasNameServer(peer.block, ports);
+      return hasDnsPort(peerOf(nameServer, ports).ports) && (peers.length === 0 || peers.some(isMeant));
+    };
+    if (guards.length > 0 && !hasDnsPort(this.#portsFor(source, nameServer, guards))) return false;
+    return (
+      limiting.length === 0 || limiting.some(({ namespace, egress }) => egress?.some((rule) => allows(namespace, rule)))
+    );
   }
 
   /** Returns the ports of `pod` to which some policy lets `source` connect. */
@@ -123,6 +155,21 @@ export class Policies {
       return this.#pods.filter((pod) => this.#isMeant(namespace, peer, pod)).map((pod) => peerOf(pod, ports));
     });
   }
+}
+
+function hasDnsPort(ports: AllowedPorts): boolean {
+  return ports?.some(({ protocol, first, last }) => protocol === 'UDP' && first <= dnsPort && dnsPort <= last) ?? true;
+}
+
+/** A manifest is written for another cluster, so any private block counts if its rule names the port of DNS. */
+function hasNameServer(
+  { cidr, except }: NonNullable<CompiledPeer['block']>,
+  ports: readonly NetworkPolicyPort[],
+): boolean {
+  const usual = nameServerAddress(defaultServiceNetwork);
+  if (isWithin(usual, cidr)) return !except.some((each) => isWithin(usual, each));
+  const [first = ''] = cidr.split('/');
+  return ports.some(({ port }) => port === dnsPort) && privateBlocks.some((block) => isWithin(first, block));
 }
 
 function peerOf(pod: Pod, ports: readonly NetworkPolicyPort[]): AllowedPeer {

@@ -64,6 +64,15 @@ export function notFound(specifier: string, parent: string, kind: ImportKind): E
   return Object.assign(new Error(`Cannot find module '${specifier}' imported from ${pathOf(parent)}`), { code });
 }
 
+/** Returns the URL at which Node.js itself looks for an `import` of a package, even if that is no file. */
+export function exactImportOf(specifier: string, parent: string): string | undefined {
+  try {
+    return libraries().moduleResolve(specifier, new URL(parent), importConditions).href;
+  } catch (error) {
+    return (error as { readonly url?: string }).url;
+  }
+}
+
 function isAmong(packages: readonly string[], name: string, path: string): boolean {
   const installed = path.replaceAll('\\', '/').split('/node_modules/').at(-1) ?? '';
   return packages.some((shared) => [name, installed].some((each) => `${each}/`.startsWith(`${shared}/`)));

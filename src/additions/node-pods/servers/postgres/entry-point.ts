@@ -5,6 +5,7 @@
  */
 import { join, posix } from 'node:path';
 import { fnv1a } from '../../../../base/hash.ts';
+import { majorOf } from '../../../../kubernetes/ports/server-catalog.ts';
 import { unscoped } from '../../../../platform/nodejs/scopes/scope.ts';
 import { ServerError } from '../errors.ts';
 import { libraryFor, requireLinux } from '../lockstep/build.ts';
@@ -12,7 +13,7 @@ import type { ServerOnMachine } from '../lockstep/cache.ts';
 import type { Folder } from '../lockstep/folders.ts';
 import { runInLockstep } from '../lockstep/run.ts';
 import type { ToolCall, ToolSimulation } from '../server.ts';
-import { majorOf, reportVersion } from '../version.ts';
+import { reportVersion } from '../version.ts';
 import { type Build, commandOf } from './command.ts';
 import { openData } from './data-folder.ts';
 import type { DataRecipe } from './data-pool.ts';

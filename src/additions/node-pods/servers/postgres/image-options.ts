@@ -4,8 +4,8 @@
  */
 
 import { gunzipSync } from 'node:zlib';
+import { majorOf } from '../../../../kubernetes/ports/server-catalog.ts';
 import { ServerError } from '../errors.ts';
-import { majorOf } from '../version.ts';
 
 export interface ImageInput {
   /** Such as `postgres:16-alpine`. */
@@ -21,6 +21,8 @@ export interface ImageInput {
   /** Reports something that works here, but puts the data of a real server at risk. */
   readonly warn: (text: string) => void;
 }
+
+type DataInput = Pick<ImageInput, 'image' | 'env' | 'warn'> & { readonly files: Pick<ImageInput['files'], 'exists'> };
 
 export interface ServerArguments {
   /** Such as `lock_timeout=1s`. */
@@ -45,9 +47,9 @@ export interface InitialData {
 const scriptsFolder = '/docker-entrypoint-initdb.d';
 export const imageLocale = 'en_US.utf8';
 const home = '/var/lib/postgresql';
-const formerData = `${home}/data`;
+export const formerData = `${home}/data`;
 /** Stands for the image's own VOLUME, which ends with its container. */
-const anonymousVolume = '/var/lib/anonymous-volume';
+export const anonymousVolume = '/var/lib/anonymous-volume';
 const shortOptions: Readonly<Record<string, string>> = {
   B: 'shared_buffers',
   N: 'max_connections',
@@ -63,7 +65,7 @@ const refusedSettings: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Returns the folder of the data. Version 18 of the image has moved PGDATA and its VOLUME. */
-export function dataPathOf({ image, env, files, warn }: ImageInput): string {
+export function dataPathOf({ image, env, files, warn }: DataInput): string {
   const major = majorOf(image);
   const path = env['PGDATA'] || formerData;
   if (major === null) return path;
@@ -72,10 +74,11 @@ export function dataPathOf({ image, env, files, warn }: ImageInput): string {
     warn(`${image} loses its data with its container, even with a volume at ${home}: mount one at ${formerData}`);
     return anonymousVolume;
   }
-  if (env['PGDATA']) return path;
+  const usual = `${home}/${major}/docker`;
+  if (env['PGDATA'] && path !== usual) return path;
   if (files.exists(formerData))
     throw new ServerError(`${image} does not use the volume at ${formerData}: mount it at ${home}`);
-  return `${home}/${major}/docker`;
+  return usual;
 }
 
 export async function readArguments({ args, env, files }: ImageInput): Promise<ServerArguments> {
@@ -102,11 +105,17 @@ export async function readInitialData(input: ImageInput): Promise<InitialData> {
     return file ? (await textOf(files, file)).replace(/\n+$/, '') : (env[name] ?? '');
   };
   const user = (await variable('POSTGRES_USER')) || 'postgres';
-  const password = await variable('POSTGRES_PASSWORD');
+  if (user.startsWith('pg_'))
+    throw new ServerError(
+      `superuser name "${user}" is disallowed; role names cannot begin with "pg_": change POSTGRES_USER`,
+    );
+  const whole = await variable('POSTGRES_PASSWORD');
+  // The entry point passes it in a file, of which `initdb` reads one line.
+  const password = whole.replace(/\r*(?:\n.*)?$/s, '');
   const encryption = lastValue((await readArguments(input)).settings, 'password_encryption')?.toLowerCase();
   const given = env['POSTGRES_HOST_AUTH_METHOD'] || (encryption === 'md5' ? 'md5' : 'scram-sha-256');
   const authMethod = checkedMethod('POSTGRES_HOST_AUTH_METHOD', given);
-  if (password === '' && authMethod !== 'trust')
+  if (whole === '' && authMethod !== 'trust')
     throw new ServerError(
       'the database is uninitialized and the superuser has no password: set POSTGRES_PASSWORD, or POSTGRES_HOST_AUTH_METHOD=trust',
     );

@@ -13,32 +13,45 @@ export interface Build {
   readonly version: string;
 }
 
+type Role = 'server' | 'cli';
+
 /** Older versions lack settings that keep them in lockstep. */
 const majorMin = 7;
 const builds = new Map<string, Build>();
 
 /** Throws ServerUnavailableError if the machine cannot run the program. */
-export function buildOf(where: ServerOnMachine, role: 'server' | 'cli'): Build {
+export function buildOf(where: ServerOnMachine, role: Role): Build {
   const key = JSON.stringify([where.server.name, where.machine, role]);
   const build = builds.get(key) ?? find(where, role);
   builds.set(key, build);
   return build;
 }
 
-function find(where: ServerOnMachine, role: 'server' | 'cli'): Build {
-  const { server, machine } = where;
-  requireLinux(server);
-  const name = `${server.name}-${role}`;
-  const install = `install ${server.title} ${majorMin} or later, as with "apt-get install ${server.name}-server" or from conda-forge, and have its programs in PATH`;
-  const folders = (machine['PATH'] ?? '').split(delimiter).filter(isAbsolute);
-  const program = folders.map((folder) => join(folder, name)).find(existsSync);
-  if (program === undefined)
-    throw new ServerUnavailableError(server.image, `runs your own ${name}, but there is none in PATH`, install);
-  const library = libraryFor(where, program, ['files.c']);
-  if (role === 'cli') return { program, library, version: '' };
+/** Throws ServerUnavailableError if the machine has no usable server. */
+export function installedVersion(where: ServerOnMachine): string {
+  const { server } = where;
+  const program = programOf(where, 'server');
   const { stdout } = spawnSync(program, ['--version'], { env: {}, encoding: 'utf8' });
   const [, title = server.title, number = 'of an unknown version'] = /(?:(\w+) s|S)erver v=(\S+)/.exec(stdout) ?? [];
-  if (!(Number.parseInt(number, 10) >= majorMin))
-    throw new ServerUnavailableError(server.image, `runs your own ${name}, but ${program} is ${number}`, install);
-  return { program, library, version: title === server.title ? number : `${number} (${title})` };
+  if (!(Number.parseInt(number, 10) >= majorMin)) throw unavailable(where, 'server', `${program} is ${number}`);
+  return title === server.title ? number : `${number} (${title})`;
+}
+
+function find(where: ServerOnMachine, role: Role): Build {
+  requireLinux(where.server);
+  const program = programOf(where, role);
+  const library = libraryFor(where, program, ['files.c']);
+  return { program, library, version: role === 'cli' ? '' : installedVersion(where) };
+}
+
+function programOf(where: ServerOnMachine, role: Role): string {
+  const folders = (where.machine['PATH'] ?? '').split(delimiter).filter(isAbsolute);
+  const program = folders.map((folder) => join(folder, `${where.server.name}-${role}`)).find(existsSync);
+  if (program === undefined) throw unavailable(where, role, 'there is none in PATH');
+  return program;
+}
+
+function unavailable({ server }: ServerOnMachine, role: Role, reason: string): ServerUnavailableError {
+  const install = `install ${server.title} ${majorMin} or later, as with "apt-get install ${server.name}-server" or from conda-forge, and have its programs in PATH`;
+  return new ServerUnavailableError(server.image, `runs your own ${server.name}-${role}, but ${reason}`, install);
 }

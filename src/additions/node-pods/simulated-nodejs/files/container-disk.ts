@@ -3,11 +3,12 @@
  * simulation).
  */
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import type { ProjectPlace } from '../../../../kubernetes/ports/container-thread.ts';
 import { isWithin, withoutAlias } from '../../../../platform/nodejs/project-paths.ts';
 import { unscoped } from '../../../../platform/nodejs/scopes/scope.ts';
 import type { ContainerDisk } from '../../modules/container-sources.ts';
-import { isOmitted } from '../../projects/omitted-paths.ts';
+import { isOmitted, omittedPackageOf } from '../../projects/omitted-paths.ts';
 import { moduleAt, readIfFile } from '../../projects/project-view.ts';
 import type { ContainerFiles } from './container-files.ts';
 import { fsError } from './fs-values.ts';
@@ -36,6 +37,7 @@ export function diskOf(files: ContainerFiles, place: ProjectPlace): ContainerDis
       const path = withoutAlias(given, place);
       return isHidden(path) || isLeftOut(path) ? null : path;
     },
+    omittedPackageOf: (url) => (place.omissions?.packages.length ? omittedPackageOf(fileURLToPath(url), place) : null),
     read(path) {
       const text = read(path);
       if (text === null) throw fsError('ENOENT', 'open', [path]);

@@ -80,7 +80,9 @@ export function simulateSockets(adapt: (server: net.Server) => void): readonly R
 
 function connect(network: ProcessNetwork, args: unknown[], real: () => unknown, socket: InternalSocket): unknown {
   const normalized = normalizeConnectArguments(args);
-  if (normalized[0].path) throw notSimulated('Unix sockets', 'connect to a port');
+  const { path } = normalized[0];
+  if (path && network.access.ports === undefined) throw notSimulated('Unix sockets', 'connect to a port');
+  if (path) return failToConnect(socket, path);
   args.splice(0, args.length, normalized);
   socket._undestroy();
   const handle = socket._handle ?? new StreamHandle(network);
@@ -92,6 +94,14 @@ function connect(network: ProcessNetwork, args: unknown[], real: () => unknown, 
   });
   Object.defineProperty(socket, '_writeGeneric', { value: writeInAnyScope, configurable: true, writable: true });
   return real();
+}
+
+/** No program of a simulated pod can listen at a Unix socket, so there is none to connect to. */
+function failToConnect(socket: InternalSocket, address: string): InternalSocket {
+  const error = systemError('connect', address.startsWith('\0') ? 'ECONNREFUSED' : 'ENOENT');
+  socket._undestroy();
+  process.nextTick(() => socket.destroy(Object.assign(error, { address, message: `${error.message} ${address}` })));
+  return Object.assign(socket, { connecting: true });
 }
 
 /** A client can write from a callback of the real world, or after its run, when the patches are gone. */

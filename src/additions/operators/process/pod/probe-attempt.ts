@@ -6,6 +6,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import type { Probe } from '../../../../kubernetes/kinds/pod/types.ts';
+import { probeCommandOf } from '../../../../kubernetes/kinds/pod/variable-references.ts';
 import { shortened } from '../../../../lab/reports/core/format.ts';
 import { OpenSockets } from '../../../../platform/io/sockets/listening.ts';
 import { signalTree } from '../../../../platform/system/processes.ts';
@@ -24,7 +25,7 @@ export async function attemptProbe(
   timeoutMs: number,
 ): Promise<string | null> {
   const action = pod.container?.probeAction(probe) ?? null;
-  if (action === null) return execute(probe.exec?.command ?? [], pod, workspace, timeoutMs);
+  if (action === null) return execute(probeCommandOf(probe, pod.container?.spec ?? {}), pod, workspace, timeoutMs);
   const refused = `nothing listens on port ${action.port}`;
   if (action.type === 'tcp') return (await pod.isListening(action.port)) ? null : refused;
   // The port can be in another network namespace.

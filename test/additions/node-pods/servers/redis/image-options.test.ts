@@ -1,7 +1,7 @@
 /** What the arguments and files of a container make of the server's arguments. */
 import { expect, test } from 'vitest';
 import { serverSettings } from '../../../../../src/additions/node-pods/servers/redis/image-options.ts';
-import { majorOf } from '../../../../../src/additions/node-pods/servers/version.ts';
+import { majorOf } from '../../../../../src/kubernetes/ports/server-catalog.ts';
 
 const files: Readonly<Record<string, string>> = {
   '/data/safe.conf': '# loadmodule none.so\n  Protected-Mode yes\r\ntls-port 0',
