@@ -12,6 +12,7 @@ export async function checkLookupsUnderPolicies(mode: ClusterOptions): Promise<v
   await using cluster = await Cluster.start({ ...withImages({ lookup }), ...mode });
   const cases = [
     ['forgets', [{ ports: [{ port: 5432 }] }], 'EAI_AGAIN\nETIMEOUT\n'],
+    ['host', [], 'ok\nok\n'],
     ['allows', [{ to: [kubeDns], ports: [{ protocol: 'UDP', port: 53 }] }], 'ok\nok\n'],
   ] as const;
   for (const [name, egress] of cases) {
@@ -19,7 +20,11 @@ export async function checkLookupsUnderPolicies(mode: ClusterOptions): Promise<v
     await cluster.apply({ apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata: { name }, spec });
   }
   for (const [name, , log] of cases) {
-    const spec = { restartPolicy: 'Never', containers: [{ name, image: 'lookup' }] };
+    const spec = {
+      ...(name === 'host' && { hostNetwork: true, dnsPolicy: 'ClusterFirstWithHostNet' }),
+      restartPolicy: 'Never',
+      containers: [{ name, image: 'lookup' }],
+    };
     await cluster.apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name, labels: { name } }, spec });
     await cluster.waitFor(`pod/${name}`, ({ status }) => status.phase === 'Succeeded');
     expect(await cluster.podLog(`pod/${name}`)).toBe(log);

@@ -11,6 +11,12 @@ import type { Variables } from './node-options.ts';
 /** For each folder with installed packages, whether these include the devDependencies. */
 type Installations = Map<string, boolean>;
 
+/** The texts of these files in the build context, or empty strings. */
+interface ContextFiles {
+  readonly dockerignore: string;
+  readonly npmrc: string;
+}
+
 interface Install {
   readonly folder: string;
   readonly hasDevelopment: boolean;
@@ -19,6 +25,7 @@ interface Install {
   readonly isGlobal: boolean;
 }
 
+const withNpmrc = /^(?:\.\/)?(?:\.?|\.npmrc\*?)$/;
 const managers = /^(?:npm|pnpm|yarn|bun)$/;
 const installing = /^(?:ci|clean-install|i|install|add|prune|deploy|focus)$/;
 const withValue =
@@ -28,8 +35,8 @@ const including =
   /^(?:--(?:include|also|only)=dev(?:elopment)?|--prod(?:uction)?=false|--no-production|--(?:save-)?dev|-D)$/;
 
 /** Returns null if the image has the devDependencies. Otherwise returns the packages that it gets by their names. */
-export function packagesBesideProduction(image: DockerfileImage, dockerignore: string): readonly string[] | null {
-  const build = new Build(image, !ignoreRules(dockerignore).isIgnored('node_modules'));
+export function packagesBesideProduction(image: DockerfileImage, files: ContextFiles): readonly string[] | null {
+  const build = new Build(image, files);
   const all = [...build.installationsAfter(image.steps)];
   const near = all.filter(([folder]) => isWithin(image.config.workingDirectory, folder));
   const used = near.length > 0 ? near : all;
@@ -40,11 +47,18 @@ class Build {
   readonly named = new Set<string>();
   readonly #stages: DockerfileImage['stages'];
   readonly #ofContext: Installations;
+  /** The settings of `.npmrc`, as the variables that mean the same. */
+  readonly #settings: Variables;
   readonly #known = new Map<readonly BuildStep[], Installations>();
 
-  constructor({ stages }: DockerfileImage, hasContextPackages: boolean) {
+  constructor({ stages }: DockerfileImage, { dockerignore, npmrc }: ContextFiles) {
+    const rules = ignoreRules(dockerignore);
+    const settings = rules.isIgnored('.npmrc') ? [] : [...npmrc.matchAll(/^\s*(\w+)(?:\[\])?\s*=\s*(\w+)/gm)];
+    this.#settings = Object.fromEntries(
+      settings.map(([, name = '', value = '']) => [`NPM_CONFIG_${name.toUpperCase()}`, value]),
+    );
     this.#stages = stages;
-    this.#ofContext = new Map(hasContextPackages ? [['/', true]] : []);
+    this.#ofContext = new Map(rules.isIgnored('node_modules') ? [] : [['/', true]]);
   }
 
   installationsAfter(steps: readonly BuildStep[]): Installations {
@@ -52,10 +66,13 @@ class Build {
     if (known !== undefined) return known;
     const own: Installations = new Map();
     this.#known.set(steps, own);
+    let settings: Variables = {};
     for (const step of steps) {
       if (step.type === 'copy') this.#copy(step, own);
+      if (step.type === 'copy' && step.from === null && step.sources.some((each) => withNpmrc.test(each)))
+        settings = this.#settings;
       if (step.type !== 'run') continue;
-      for (const { folder, hasDevelopment, named, isGlobal } of installsOf(step)) {
+      for (const { folder, hasDevelopment, named, isGlobal } of installsOf(step, settings)) {
         for (const name of named) this.named.add(name);
         if (!isGlobal) own.set(folder, hasDevelopment);
       }
@@ -81,8 +98,8 @@ class Build {
   }
 }
 
-function installsOf({ argv, script, env, workingDirectory }: RunStep): readonly Install[] {
-  const variables = Object.fromEntries(env.map(({ name, value }) => [name, value]));
+function installsOf({ argv, script, env, workingDirectory }: RunStep, settings: Variables): readonly Install[] {
+  const variables = { ...settings, ...Object.fromEntries(env.map(({ name, value }) => [name, value])) };
   const text = (script?.text ?? (argv.at(-2) === '-c' ? argv.at(-1) : argv.join(' ')) ?? '')
     .replace(/\\\n|(?<=^|\s)#.*/g, ' ')
     .replace(/\$\{(\w+)\}|\$(\w+)/g, (_, braced?: string, bare = '') => variables[braced ?? bare] ?? '')

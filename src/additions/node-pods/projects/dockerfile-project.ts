@@ -74,7 +74,7 @@ export function openDockerfileProject(mapped: string, asked: string, mounts: rea
 function omissionsOf(image: DockerfileImage, file: string, place: ProjectPlace, layout: ProjectLayout): Omissions {
   const { folder, workingDirectory } = place;
   const dockerignore = readIfFile(`${file}.dockerignore`) ?? readIfFile(join(folder, '.dockerignore')) ?? '';
-  const named = packagesBesideProduction(image, dockerignore);
+  const named = packagesBesideProduction(image, { dockerignore, npmrc: readIfFile(join(folder, '.npmrc')) ?? '' });
   const projects = new Set([folder, dirname(projectPathOf(place, workingDirectory, 'package.json'))]);
   const runs = image.stages.flatMap((stage) => stage?.runs ?? []);
   const manifests = [folder, dirname(file)].flatMap((each) => readIfFile(join(each, 'package.json')) ?? []);

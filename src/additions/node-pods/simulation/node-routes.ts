@@ -9,6 +9,9 @@ import { type ConnectionLimits, type RouteChanges, routeKey } from '../../../kub
 import { RouteTable } from '../../../node/network/route-table.ts';
 import type { LookupGuard, Router } from '../network/socket-stack.ts';
 
+/** A pod that the API no longer has never gets its policies, so its queries are let through after this time. */
+const policyWaitMs = 2_000;
+
 export class NodeRoutes {
   readonly #table: RouteTable;
   readonly #nowMs: () => number;
@@ -17,6 +20,8 @@ export class NodeRoutes {
   #waiting: (() => void)[] | null = [];
   /** The queries of new pods, whose policies have yet to be evaluated. */
   readonly #queries: (() => void)[] = [];
+  /** By their addresses. */
+  readonly #waitingSinceMs = new Map<string, number>();
 
   constructor(random: Random, nowMs: () => number) {
     this.#table = new RouteTable(random);
@@ -35,8 +40,14 @@ export class NodeRoutes {
 
   mayLookUp(client: string, ...[found]: Parameters<LookupGuard>): void {
     const rules = this.#limits === null ? unlimited : this.#limits[client];
-    if (rules === undefined) this.#queries.push(() => this.mayLookUp(client, found));
-    else found(rules.isNameServerDenied !== true);
+    if (rules !== undefined) {
+      this.#waitingSinceMs.delete(client);
+      return found(rules.isNameServerDenied !== true);
+    }
+    const sinceMs = this.#waitingSinceMs.get(client) ?? this.#nowMs();
+    this.#waitingSinceMs.set(client, sinceMs);
+    if (this.#nowMs() - sinceMs > policyWaitMs) found(true);
+    else this.#queries.push(() => this.mayLookUp(client, found));
   }
 
   route(client: string, ...[protocol, to, found]: Parameters<Router>): void {

@@ -50,12 +50,12 @@ export function isVolumeModeEqual(volume: PersistentVolume, claim: PersistentVol
   return (volume.spec?.volumeMode ?? 'Filesystem') === (claim.spec?.volumeMode ?? 'Filesystem');
 }
 
-export function hasAccessModes(volume: PersistentVolume, claim: PersistentVolumeClaim): boolean {
+function hasAccessModes(volume: PersistentVolume, claim: PersistentVolumeClaim): boolean {
   const modes = volume.spec?.accessModes ?? [];
   return (claim.spec?.accessModes ?? []).every((mode) => modes.includes(mode));
 }
 
-export function isLargeEnough(volume: PersistentVolume, claim: PersistentVolumeClaim): boolean {
+function isLargeEnough(volume: PersistentVolume, claim: PersistentVolumeClaim): boolean {
   return compareQuantities(capacityOf(volume), sizeOf(claim)) >= 0;
 }
 

@@ -5,10 +5,10 @@ import { packagesBesideProduction } from '../../../../src/additions/containers/i
 
 const stage = 'FROM node\nWORKDIR /app\nCOPY package.json ./\n';
 
-function besideProduction(lines: string, dockerignore = 'node_modules'): readonly string[] | null {
+function besideProduction(lines: string, dockerignore = 'node_modules', npmrc = ''): readonly string[] | null {
   const image = readDockerfile(stage + lines, '/bin');
   if (image.type === 'invalid') throw new Error(image.message);
-  return packagesBesideProduction(image, dockerignore);
+  return packagesBesideProduction(image, { dockerignore, npmrc });
 }
 
 test.each([
@@ -53,6 +53,11 @@ test.each([
 test('the packages of the build context come with COPY, unless .dockerignore excludes them', () => {
   expect(besideProduction('RUN npm ci --omit=dev\nCOPY . .', '')).toBeNull();
   expect(besideProduction('COPY . .\nRUN npm ci --omit=dev', '')).toEqual([]);
+});
+
+test('the settings of .npmrc count once it has been copied', () => {
+  expect(besideProduction('COPY .npmrc ./\nRUN npm ci', 'node_modules', 'omit=dev')).toEqual([]);
+  expect(besideProduction('RUN npm ci\nCOPY . .', 'node_modules', 'omit=dev')).toBeNull();
 });
 
 test('a package stays if a command or a copy names it', () => {
