@@ -31,6 +31,7 @@ import { checkAndCalm } from './calm-period.ts';
 import { idleSteps } from './core/evidence/plan.ts';
 import { gapsOf } from './core/evidence/rule.ts';
 import { LongestGap } from './core/longest-gap.ts';
+import { withLostData } from './core/lost-data.ts';
 import type { MeterReading } from './core/meter.ts';
 import { comparedValues } from './core/names.ts';
 import { notSimulatedResults } from './core/not-simulated.ts';
@@ -144,12 +145,13 @@ export class StressRun {
     const begun = Promise.race([this.#begin(), this.#ended]);
     const working = begun.then(() => (this.#hasEnded ? undefined : Promise.race([this.#work(), this.#ended])));
     let logs: readonly string[] = [];
+    let lost: readonly string[] = [];
     const judging = working.then(async (result) => {
       this.#findings.push(...(await this.#incidentResults()));
       this.#findings.push(...notSimulatedResults(this.#cluster.inspection.options.notSimulated));
       const hasFailed = this.#findings.some(({ outcome }) => outcome === 'violated' || outcome === 'unknown');
-      const lost = hasFailed ? await lostData(this.#cluster, this.#survey, this.#podCrashes) : [];
-      logs = [...lost, ...(await this.#logsOfPods())];
+      if (hasFailed) lost = await lostData(this.#cluster, this.#survey, this.#podCrashes);
+      logs = await this.#logsOfPods();
       return result;
     });
     const report = await judging.finally(() =>
@@ -162,7 +164,7 @@ export class StressRun {
       seconds: this.#load.durationMs / 1_000,
       workloads: workloads.map((each) => figuresOf(each, each.meter.total(this.#load.workedMsOf(each)))),
       // All else that went wrong can follow from an obstacle.
-      findings: isBlocked(this.#survey) ? [obstaclesFinding(this.#survey)] : [...this.#findings],
+      findings: isBlocked(this.#survey) ? [obstaclesFinding(this.#survey)] : withLostData(this.#findings, lost),
       slowMasters: this.#slowMasters.found(),
       faults: report,
       history: workloads.flatMap(({ histories }) => histories.kept),

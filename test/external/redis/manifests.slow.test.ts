@@ -35,8 +35,12 @@ test.runIf(installedRedis !== null)(
   'a failure says that the folder of the data is beside the volume',
   async () => {
     const faults = { steps: [{ at: '1s', kill: 'pod/store' }] };
-    const { text } = await stress({ ...redisTest({ args: ['--appendonly', 'yes', '--dir', '/tmp'] }), faults });
+    const { text, findings } = await stress({
+      ...redisTest({ args: ['--appendonly', 'yes', '--dir', '/tmp'] }),
+      faults,
+    });
     expect(text).toMatch(/^VIOLATED.*Redis of pod\/store has lost its data with its container.* at \/tmp$/ms);
+    expect(findings.find(({ outcome }) => outcome === 'violated')?.details[0]).toContain('has lost its data');
   },
   120_000,
 );

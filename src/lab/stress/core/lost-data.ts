@@ -2,9 +2,11 @@
  * Points out a database that has lost its data during a failed run, because it keeps them on no volume. That is no
  * obstacle, since a cache needs none.
  */
+
 import { nameOf, namespaceOf } from '../../../kubernetes/api/object-meta.ts';
 import { statusesOf } from '../../../kubernetes/kinds/pod/references.ts';
 import type { Container, Pod } from '../../../kubernetes/kinds/pod/types.ts';
+import type { CheckResult } from './verdict.ts';
 
 /** Where a database server keeps its data. */
 export interface DataFolder {
@@ -56,5 +58,16 @@ export function lostDataTexts(
       ? 'its pod, because its volume is an emptyDir'
       : 'its container, because that is on no volume';
     return `${title} of ${place} has lost its data with ${cause}. If it must keep the data, mount a PersistentVolumeClaim at ${mountPath}`;
+  });
+}
+
+/** Adds the texts to the first detail of the first failure, which is the part of a verdict that a search reports. */
+export function withLostData(results: readonly CheckResult[], texts: readonly string[]): readonly CheckResult[] {
+  const firstOf = (wanted: string): CheckResult | undefined => results.find(({ outcome }) => outcome === wanted);
+  const failure = firstOf('violated') ?? firstOf('unknown');
+  return results.map((result) => {
+    if (result !== failure || result.outcome === 'notApplied' || texts.length === 0) return result;
+    const [first = result.claim, ...others] = result.details;
+    return { ...result, details: [[first, ...texts].join('\n'), ...others] };
   });
 }
