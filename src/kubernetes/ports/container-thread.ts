@@ -55,7 +55,7 @@ export interface ContainerProject {
   /** The programs of the built-in shell that the image is known to lack. */
   readonly lacks: readonly string[];
   /** What `sh` is. Null if the base image has no shell. */
-  readonly dialect: 'bash' | 'busybox' | 'dash' | null;
+  readonly dialect: 'bash' | 'busybox' | 'dash' | 'newDash' | null;
 }
 
 /** A file for Node.js. */

@@ -3,14 +3,16 @@
  * tini, and the executable files of the user's project.
  */
 import type { ContainerProject } from '../../../kubernetes/ports/container-thread.ts';
-import type { Files } from '../../shell/interpreter/files.ts';
+import { attempt, type Files } from '../../shell/interpreter/files.ts';
 import type { Dialect } from '../../shell/interpreter/shell-state.ts';
-import type { Writer } from '../../shell/interpreter/streams.ts';
+import { joinPath } from '../../shell/interpreter/paths.ts';
+import { type ExecFailure, forbiddenCode, notFoundCode } from '../../shell/interpreter/script-file.ts';
 import type { Task } from '../../shell/interpreter/tasks.ts';
 import { type Programs, type Tool, type ToolCall, UnsupportedError } from '../../shell/interpreter/tool.ts';
 import { type ChildHost, runChild } from './child-process.ts';
 import { baseName } from './launch.ts';
-import { exec, launchersOf } from './launchers.ts';
+import { launchersOf } from './launchers.ts';
+import { exec, fails, unsupported } from './supervision.ts';
 import { findProgram, missingProgram, type ProjectProgram, type ProjectView, planNode } from './project-launch.ts';
 
 export interface ProgramsHost extends ChildHost, Pick<Programs, 'init'> {
@@ -21,15 +23,13 @@ export interface ProgramsHost extends ChildHost, Pick<Programs, 'init'> {
   readonly serverCommands: readonly string[];
   /** Is called with a message that says what the container asks for but cannot have here, and what to do about it. */
   unsupported(problem: string): void;
-  /** In a dry run, a missing program counts as successful, so that a script gets to all its commands. */
   readonly isDryRun?: boolean;
 }
-
-const notFoundCode = 127;
 
 export class ContainerPrograms implements Programs {
   readonly dialect: Dialect;
   readonly init: Programs['init'];
+  readonly isDryRun: boolean;
   readonly #host: ProgramsHost;
   readonly #launchers: ReadonlyMap<string, Tool>;
 
@@ -38,19 +38,16 @@ export class ContainerPrograms implements Programs {
     this.#host = host;
     this.dialect = host.dialect ?? 'busybox';
     this.init = host.init;
+    this.isDryRun = host.isDryRun === true;
     const node: Tool = (call) => this.#runNode(call, viewAt as NonNullable<typeof viewAt>);
     this.#launchers = new Map(viewAt === null ? [] : Object.entries(launchersOf({ viewAt, node })));
   }
 
-  find(name: string, files: Files, path: string): Tool | undefined {
-    const tool = this.#find(name, files, path);
-    return tool && ((call) => this.#refusing(call, tool));
-  }
-
-  #find(name: string, files: Files, path: string): Tool | undefined {
+  find(name: string, files: Files, path: string): Tool | null | undefined {
     const { viewAt, serverCommands } = this.#host;
     const found = viewAt === null ? null : findProgram(name, viewAt(files.folder), path);
-    // The shell checks the mode of a script in a volume. In the project, a RUN can have changed it.
+    if (found?.type === 'absent') return null;
+    // The shell itself decides whether a script in a volume can be executed.
     if (found?.type === 'script' && found.isOfVolume && name.includes('/')) return undefined;
     if (found !== null) return (call) => this.#run(call, found, call.args);
     const own = baseName(name);
@@ -58,21 +55,12 @@ export class ContainerPrograms implements Programs {
     return (call) => call.ownProcess.run(runChild(call, this.#host, { type: 'server', name: own }, call.args));
   }
 
-  *missing(name: string, stderr: Writer, files: Files): Task<number> {
-    const problem = missingProgram(name, this.#host.viewAt?.(files.folder) ?? null);
-    this.#host.unsupported(problem);
-    yield* stderr.write(`sh: ${problem}\n`);
-    return this.#host.isDryRun ? 0 : notFoundCode;
+  missing(name: string, files: Files): string {
+    return missingProgram(name, this.#host.viewAt?.(files.folder) ?? null);
   }
 
-  *#refusing(call: ToolCall, tool: Tool): Task<number> {
-    try {
-      return yield* tool(call);
-    } catch (error) {
-      if (!this.#host.isDryRun || !(error instanceof UnsupportedError)) throw error;
-      this.#host.unsupported(`${call.name}: ${error.message}`);
-      return 0;
-    }
+  isConverted(path: string, files: Files): boolean {
+    return this.#host.viewAt?.(files.folder).imageFileOf(path).isConverted === true;
   }
 
   *#runNode(call: ToolCall, viewAt: (folder: string) => ProjectView): Task<number> {
@@ -82,9 +70,20 @@ export class ContainerPrograms implements Programs {
     return yield* this.#run(call, planned, planned.type === 'module' ? planned.args : []);
   }
 
-  *#run(call: ToolCall, program: ProjectProgram, args: readonly string[]): Task<number> {
-    if (program.type === 'refused') throw new UnsupportedError(program.message);
+  *#run(call: ToolCall, program: Exclude<ProjectProgram, { type: 'absent' }>, args: readonly string[]): Task<number> {
+    if (program.type === 'refused') throw unsupported(program.message);
+    if (program.type === 'unexecutable') return yield* notExecuted(call, program, args);
     if (program.type === 'script') return yield* exec(call, [...program.argv, ...args]);
     return yield* call.ownProcess.run(runChild(call, this.#host, program, args));
   }
+}
+
+/** Does what a shell and `execvp` do after `execve` has failed. */
+function* notExecuted(call: ToolCall, { error, message }: ExecFailure, args: readonly string[]): Task<number> {
+  if (error === 'EACCES') return yield* fails(call, message, forbiddenCode);
+  // A RUN that is not understood may have installed the interpreter, or converted the file.
+  if (error === 'ENOENT') throw new UnsupportedError(message, { hasRemedy: true, exitCode: notFoundCode });
+  const folders = call.name.includes('/') ? [] : (call.env['PATH'] ?? '').split(':');
+  const path = folders.map((folder) => joinPath(folder, call.name)).find((each) => attempt(() => call.files.stat(each)));
+  return yield* exec(call, ['sh', path ?? call.name, ...args]);
 }

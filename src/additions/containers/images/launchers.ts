@@ -2,13 +2,14 @@
  * Emulates programs that only launch another program, such as npm and tini, as tools of the built-in shell of `worker`
  * containers. Each passes signals on to its child as the real one does.
  */
-import { quoted } from '../../../base/shell-word.ts';
-import { joinPath } from '../../shell/interpreter/paths.ts';
-import type { Process } from '../../shell/interpreter/process.ts';
+import { optionTable, readOptions } from '../../shell/interpreter/options.ts';
+import { signalNamed } from '../../shell/interpreter/process.ts';
+import { exportedByShell } from '../../shell/interpreter/sh.ts';
 import type { Task } from '../../shell/interpreter/tasks.ts';
-import { type Tool, type ToolCall, UnsupportedError } from '../../shell/interpreter/tool.ts';
-import type { Variables } from './node-options.ts';
-import { afterEntryPoint, type launcherNames, type PackageManifest, type ProjectView } from './project-launch.ts';
+import { type Tool, type ToolCall, UsageError } from '../../shell/interpreter/tool.ts';
+import { PackageScripts } from './package-scripts.ts';
+import { afterEntryPoint, findProgram, type launcherNames, type ProjectView } from './project-launch.ts';
+import { exec, type Forward, fails, forwardStops, supervise } from './supervision.ts';
 
 export interface LauncherHost {
   viewAt(folder: string): ProjectView;
@@ -16,170 +17,71 @@ export interface LauncherHost {
   readonly node: Tool;
 }
 
-/** What a launcher does with a signal while its child runs. */
-type Forward = (signal: string, child: Process, call: ToolCall) => ReturnType<NonNullable<Process['handler']>>;
-
-type Manager = 'npm' | 'yarn' | 'pnpm';
-
-/** Only a script that runs itself gets this far. */
-const scriptDepthMax = 20;
-const notAtRunTime = /^(?:-.*|install|i|ci|add|prune|rebuild|update|dlx|workspaces?|config|cache)$/;
-
-const forwardAll: Forward = (signal, child) => child.signal(signal);
-const forwardToGroup: Forward = (signal, child, { machine, ownProcess }) => {
-  for (const other of machine.tasks.processes.values())
-    if (other !== child && other !== ownProcess) other.signal(signal);
-  return child.signal(signal);
-};
-const forwardStops: Forward = (signal, child) => (/^SIG(?:TERM|INT)$/.test(signal) ? child.signal(signal) : null);
-
 export function launchersOf(host: LauncherHost): Readonly<Record<(typeof launcherNames)[number], Tool>> {
-  const scripts = new PackageScripts(host);
-  const tini: Tool = (call) => runInit(call, call.args[0] === '-g' || 'TINI_KILL_PROCESS_GROUP' in call.env);
+  const scripts = new PackageScripts(host.viewAt);
   const asUser: Tool = (call) => exec(call, call.args.slice(1));
   return {
     node: host.node,
     nodejs: host.node,
-    tsx: (call) => supervise(call, ['node', ...call.args], forwardStops),
-    npm: (call) => scripts.run(call, 'npm', call.args),
-    npx: (call) => scripts.run(call, 'npm', ['exec', ...call.args]),
-    yarn: (call) => scripts.run(call, 'yarn', call.args),
-    pnpm: (call) => scripts.run(call, 'pnpm', call.args),
-    'cross-env': (call) => supervise(call, ['env', ...call.args], forwardStops),
+    tsx: (call) => supervise(call, ['node', ...call.args], { forward: forwardStops }),
+    npm: (call) => scripts.run(call, 'npm'),
+    npx: (call) => scripts.run(call, 'npx'),
+    yarn: (call) => scripts.run(call, 'yarn'),
+    pnpm: (call) => scripts.run(call, 'pnpm'),
+    'cross-env': (call) => supervise(call, ['env', ...call.args], { forward: forwardStops }),
     tini,
     'tini-static': tini,
-    'dumb-init': (call) => runInit(call, !/^(?:-c|--single-child)$/.test(call.args[0] ?? '')),
+    'dumb-init': (call) => dumbInit(call, host.viewAt(call.files.folder)),
     gosu: asUser,
     'su-exec': asUser,
-    'docker-entrypoint.sh': (call) => exec(call, afterEntryPoint(call.args, host.viewAt(call.files.folder))),
+    'docker-entrypoint.sh': (call) => officialEntryPoint(call, host.viewAt(call.files.folder)),
   };
 }
 
-/** Runs a command in place of the caller. */
-export function exec(call: ToolCall, argv: readonly string[]): Task<number> {
-  return call.run(argv, call, {}, call);
+/** The options -s, -p, -v and -w are about orphans, the parent and the log, none of which matters in a container. */
+const tiniOptions = optionTable('g e= s p= v w');
+
+/** With glibc, tini also takes the options after the name of the program for its own. Models tini 0.19. */
+function* tini(call: ToolCall): Task<number> {
+  const options = readOptions(call.args, tiniOptions, call.machine.programs?.dialect === 'busybox');
+  const signalsGroup = options.has('g') || 'TINI_KILL_PROCESS_GROUP' in call.env;
+  const code = yield* supervise(call, options.operands, {
+    forward: (signal, child) => child.signal(signal),
+    signalsGroup,
+  });
+  return options.values('e').includes(String(code)) ? 0 : code;
 }
 
-function runInit(call: ToolCall, signalsGroup: boolean): Task<number> {
-  const { args } = call;
-  const end = args[0]?.startsWith('-') ? args.indexOf('--') : -1;
-  const start = end < 0 ? args.findIndex((word) => !word.startsWith('-')) : end + 1;
-  return supervise(call, start < 0 ? [] : args.slice(start), signalsGroup ? forwardToGroup : forwardAll);
-}
+const dumbInitOptions = optionTable('c,single-child r,rewrite= v,verbose');
 
-function* supervise(
-  call: ToolCall,
-  argv: readonly string[],
-  forward: Forward,
-  { env = {}, folder = '.' }: { readonly env?: Variables; readonly folder?: string } = {},
-): Task<number> {
-  if (argv.length === 0) throw new UnsupportedError('it is given no program to run');
-  const child = call.machine.tasks.fork();
-  call.ownProcess.handler = (signal) => (signal === 'SIGKILL' ? null : forward(signal, child, call));
-  return yield* child.run(call.run(argv, call, env, { ownProcess: child, folder }));
-}
-
-/** The version 1 of yarn, which the official image has, exits at once after it has passed SIGTERM on. */
-const forwards: Readonly<Record<Manager, Forward>> = {
-  npm: forwardStops,
-  pnpm: forwardStops,
-  yarn(signal, child, { ownProcess }) {
-    if (signal !== 'SIGTERM') return null;
-    child.signal(signal);
-    ownProcess.exit(1);
-    return 'endsLauncher';
-  },
-};
-
-class PackageScripts {
-  readonly #host: LauncherHost;
-  #depth = 0;
-
-  constructor(host: LauncherHost) {
-    this.#host = host;
-  }
-
-  *run(call: ToolCall, manager: Manager, words: readonly string[]): Task<number> {
-    if (this.#depth >= scriptDepthMax) throw new UnsupportedError('a script of package.json runs itself');
-    this.#depth += 1;
-    try {
-      return yield* call.ownProcess.run(this.#run(call, manager, requestOf(manager, words)));
-    } finally {
-      this.#depth -= 1;
-    }
-  }
-
-  *#run(call: ToolCall, manager: Manager, { verb, name, args, prefix, isOptional }: ScriptRequest): Task<number> {
-    const view = this.#host.viewAt(prefix.startsWith('/') ? prefix : joinPath(call.files.folder, prefix));
-    const found = view.package();
-    const runLine = (line: string, place: Parameters<typeof supervise>[3]): Task<number> =>
-      supervise(call, ['sh', '-c', line], forwards[manager], place);
-    const withArguments = (line: string): string => [line, ...args.map((word) => quoted(word))].join(' ');
-    const scripts = new Map(Object.entries(found?.manifest.scripts ?? {}));
-    const line = verb === 'exec' ? undefined : (scripts.get(name) ?? (name === 'start' ? 'node server.js' : undefined));
-    const isBin =
-      verb === 'exec' || (line === undefined && manager !== 'npm' && (name === 'node' || view.binNamed(name) !== null));
-    if (isBin) return yield* runLine(withArguments(quoted(name.replace(/(?<=.)@[^/]*$/, ''))), {});
-    if (found === null) throw new UnsupportedError('there is no package.json in the working directory');
-    if (line === undefined && isOptional) return 0;
-    if (typeof line !== 'string') throw new UnsupportedError(`package.json has no script "${name}"`);
-    for (const event of [`pre${name}`, name, `post${name}`]) {
-      const own = event === name ? withArguments(line) : scripts.get(event);
-      if (typeof own !== 'string') continue;
-      const code = yield* runLine(own, { env: variablesOf(found.manifest, event), folder: found.folder });
-      if (code !== 0) return code;
-    }
-    return 0;
-  }
-}
-
-interface ScriptRequest {
-  readonly verb: 'run' | 'exec';
-  readonly name: string;
-  readonly args: readonly string[];
-  /** The folder of the package. */
-  readonly prefix: string;
-  readonly isOptional: boolean;
-}
-
-/** npm takes all options before `--` for itself. The others, and npx, take only those before the name. */
-function requestOf(manager: Manager, words: readonly string[]): ScriptRequest {
-  const rest = [...words];
-  const operands: string[] = [];
-  let prefix = '.';
-  const hasName = (): boolean => operands.length > (/^(?:run|run-script|exec|x)$/.test(operands[0] ?? '') ? 1 : 0);
-  const isAtArguments = (): boolean => hasName() && (manager !== 'npm' || operands[0] === 'exec');
-  while (rest.length > 0 && !isAtArguments()) {
-    const word = rest.shift() ?? '';
-    const [option = '', value] = word.split('=');
-    if (word === '--' && hasName()) break;
-    if (!word.startsWith('-')) operands.push(word);
-    else if (/^(?:--prefix|--cwd|--dir|-C)$/.test(option)) prefix = value ?? rest.shift() ?? '.';
-    else if (/^(?:-w|-F|-r|--filter|--recursive|--workspaces?)$/.test(option))
-      throw new UnsupportedError(`the option ${option} is not supported: set workingDir to the folder of that package`);
-  }
-  const [first = words[0]?.split('=')[0] ?? 'install'] = operands;
-  const hasVerb = /^(?:run|run-script|exec|x)$/.test(first);
-  if (!hasVerb && (notAtRunTime.test(first) || (manager === 'npm' && !/^(?:start|test|stop)$/.test(first))))
-    throw new UnsupportedError(
-      `"${manager} ${first}" is not supported: prepare the project before, and only run its scripts`,
-    );
-  const [name = '', ...args] = [
-    ...operands.slice(hasVerb ? 1 : 0),
-    ...(manager !== 'pnpm' && rest[0] === '--' ? rest.slice(1) : rest),
-  ];
-  return {
-    verb: /^(?:exec|x)$/.test(first) ? 'exec' : 'run',
-    name,
-    args,
-    prefix,
-    isOptional: words.includes('--if-present'),
+/** Models dumb-init 1.2.5. */
+function* dumbInit(call: ToolCall, view: ProjectView): Task<number> {
+  const options = readOptions(call.args, dumbInitOptions, true);
+  const rewrites = new Map(options.values('r').map(rewriteOf));
+  const found = findProgram(options.operands[0] ?? '', view, call.env['PATH'] ?? '');
+  if (found?.type === 'unexecutable' && found.error !== 'ENOEXEC')
+    return yield* fails(call, `${options.operands[0]}: ${found.message}`, 2);
+  const forward: Forward = (signal, child) => {
+    const sent = rewrites.get(signal);
+    return sent === null ? 'ignoredByInit' : child.signal(sent ?? signal);
   };
+  const signalsGroup = !options.has('c') && call.env['DUMB_INIT_SETSID'] !== '0';
+  return yield* supervise(call, options.operands, { forward, signalsGroup });
 }
 
-function variablesOf({ name, version }: PackageManifest, event: string): Variables {
-  const all = { npm_lifecycle_event: event, npm_package_name: name, npm_package_version: version };
-  return Object.fromEntries(
-    Object.entries(all).filter((entry): entry is [string, string] => typeof entry[1] === 'string'),
-  );
+/** Parses `15:3`. The signal 0 is not passed on. */
+function rewriteOf(text: string): readonly [from: string, to: string | null] {
+  const [, given = '', sent = ''] = /^(\d+):(\d+)$/.exec(text) ?? [];
+  const from = signalNamed(given);
+  const to = signalNamed(sent);
+  if (from === null || (to === null && sent !== '0')) throw new UsageError('-r expects two signal numbers, as in 15:3');
+  return [from, to];
+}
+
+function* officialEntryPoint(call: ToolCall, view: ProjectView): Task<number> {
+  const { args, env, files, machine } = call;
+  const argv = afterEntryPoint(args, view, env['PATH'] ?? '');
+  const kept = exportedByShell(env, machine.programs?.dialect ?? 'dash', files.folder);
+  const dropped = Object.fromEntries(Object.keys(env).map((name) => [name, null]));
+  return yield* call.run(argv, call, { ...dropped, ...kept }, call);
 }

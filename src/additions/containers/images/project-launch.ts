@@ -6,13 +6,15 @@
 import type { ModuleProgram } from '../../../kubernetes/ports/container-thread.ts';
 import { serverClients } from '../../../kubernetes/ports/server-catalog.ts';
 import { joinPath } from '../../shell/interpreter/paths.ts';
+import { type ExecFailure, interpreterOf } from '../../shell/interpreter/script-file.ts';
 import { findTool } from '../../shell/interpreter/tools/index.ts';
-import { baseName, isNode, type LaunchRequest, launchOfScript } from './launch.ts';
+import { baseName, isNode, type LaunchRequest } from './launch.ts';
 import { type Refusal, refused, splitNodeArguments } from './node-options.ts';
 
 export interface PackageManifest {
   readonly name?: unknown;
   readonly version?: unknown;
+  readonly packageManager?: unknown;
   readonly scripts?: Readonly<Record<string, unknown>>;
 }
 
@@ -37,24 +39,31 @@ export interface ProjectView {
   originOf(path: string): 'project' | 'volume' | null;
   /** Returns the file of a package's bin, or null. */
   binNamed(name: string): string | null;
+  /** Keeps a byte order mark and a carriage return. */
   firstLineOf(file: string): string;
-  /** Returns what the Dockerfile does to a file of the project. `mode` is null if it is not known. */
-  imageFileOf(file: string): { readonly mode: number | null; readonly mayBeEdited: boolean };
+  /** Returns what the Dockerfile does to a file of the project. `mode` is null if it is not known, and `isConverted` is true if a RUN removes its carriage returns. */
+  imageFileOf(file: string): { readonly mode: number | null; readonly isConverted: boolean };
   /** Whether the Dockerfile may have added a program to its base image. True without a Dockerfile. */
   mayInstall(program: string): boolean;
   /** Returns the package.json whose scripts npm runs, and its folder. */
   package(): { readonly folder: string; readonly manifest: PackageManifest } | null;
 }
 
-export type ProjectLaunch =
+export type ProjectLaunch = {
+  /** True if the entry point of the official image has started it, which is a shell script. */
+  readonly isAfterShell?: boolean;
+} & (
   | (ModuleProgram & { readonly args: readonly string[] })
   /** The shell runs it: a script, a tool, or a launcher such as npm. */
-  | { readonly type: 'command'; readonly argv: readonly string[] };
+  | { readonly type: 'command'; readonly argv: readonly string[] });
 
-/** A file of the container that can be run. */
+/** What the name of a command leads to in the image. */
 export type ProjectProgram =
   | ModuleProgram
   | { readonly type: 'script'; readonly argv: readonly string[]; readonly isOfVolume: boolean }
+  | ExecFailure
+  /** The built-in shell has this program, but the image does not. */
+  | { readonly type: 'absent' }
   | Refusal;
 
 type Found = Pick<ModuleProgram, 'path' | 'warning'>;
@@ -82,6 +91,8 @@ export const networkCommands = ['nc', 'netcat', 'wget', 'curl', 'nslookup', 'get
 
 const modulePath = /\.[cm]?[jt]sx?$/;
 const binPath = /(?:^|\/)node_modules\/\.bin\/[^/]+$/;
+/** No base image has these launchers. */
+const installedLaunchers = /^(?:pnpm|tini|tini-static|dumb-init|tsx|cross-env)$/;
 const shells = /^(?:ba|a|da)?sh$/;
 /** Other programs that images often have. No module expects these as its first argument. */
 const otherPrograms =
@@ -118,20 +129,38 @@ export function planCommand(argv: readonly string[], view: ProjectView, folders:
   if (name === undefined) return refused('the image names no program: add a CMD to its Dockerfile, or set command');
   const found = findProgram(name, view, folders);
   if (found?.type === 'refused') return found;
+  if (found?.type === 'absent') return refused(missingProgram(name, view));
+  if (found?.type === 'unexecutable') return refused(`Linux cannot execute "${name}": ${found.message}`);
   if (found?.type === 'module') return { ...found, args };
   if (!view.hasShell && (found !== null || shells.test(baseName(name))))
     return refused(`"${name}" needs a shell, which the base image lacks: use the exec form, such as ["server.js"]`);
   if (found !== null) return { type: 'command', argv };
   if (isNode(name)) return planNode(args, view);
-  if (baseName(name) === 'docker-entrypoint.sh') return planCommand(afterEntryPoint(args, view), view, folders);
+  if (baseName(name) === 'docker-entrypoint.sh') return planAfterEntryPoint(args, view, folders);
   return isBuiltIn(name) ? { type: 'command', argv } : refused(missingProgram(name, view));
 }
 
-/** The entry point of the official image runs its arguments, after `node` if they begin with an option or a module. */
-export function afterEntryPoint(args: readonly string[], view: ProjectView): readonly string[] {
+function planAfterEntryPoint(args: readonly string[], view: ProjectView, folders: string): ProjectLaunch | Refusal {
+  const argv = afterEntryPoint(args, view, folders);
+  const found = findProgram(argv[0] ?? '', view, folders);
+  if (found?.type === 'unexecutable' && found.error === 'ENOEXEC')
+    return { type: 'command', argv: ['docker-entrypoint.sh', ...args] };
+  const plan = planCommand(argv, view, folders);
+  return plan.type === 'refused' ? plan : { isAfterShell: true, ...plan };
+}
+
+/**
+ * The entry point of the official image runs its arguments, after `node` if the first is an option or no program. A
+ * shell script without its execute bit would crash Node.js, so it is left to fail with a better message.
+ */
+export function afterEntryPoint(args: readonly string[], view: ProjectView, folders: string): readonly string[] {
   const [first = ''] = args;
-  const isForNode = first.startsWith('-') || (modulePath.test(first) && !binPath.test(first));
-  return isForNode || (first === '.' && view.moduleAt(first) !== null) ? ['node', ...args] : args;
+  const file = first === '' ? null : view.moduleAt(first);
+  const found = findProgram(first, view, folders);
+  const isForbidden = found?.type === 'unexecutable' && found.error === 'EACCES';
+  const isModule = file !== null && !/^#!.*sh\b/.test(view.firstLineOf(file)) && !first.endsWith('.sh');
+  const isForNode = found === null ? !isBuiltIn(first) && (isModule || modulePath.test(first)) : isForbidden && isModule;
+  return isForNode || first.startsWith('-') ? ['node', ...args] : args;
 }
 
 export function planNode(
@@ -147,31 +176,55 @@ export function planNode(
 
 /** Finds a file by its path or in `folders`, or the bin of a package. Returns null for a tool or a launcher. */
 export function findProgram(name: string, view: ProjectView, folders: string): ProjectProgram | null {
-  const searched = folders.split(':').map((folder) => joinPath(folder, name));
-  const isPath = name.includes('/') || modulePath.test(name);
-  const own = (isPath ? [name] : searched).find((path) => !binPath.test(path) && view.originOf(path) !== null);
-  if (own === undefined && view.lacks.includes(baseName(name)))
-    return refused(`the base image has no "${baseName(name)}": add it in the Dockerfile, or do without it`);
+  const searched = name.includes('/') ? [name] : folders.split(':').map((folder) => joinPath(folder, name));
+  const own = searched.find((path) => !binPath.test(path) && view.originOf(path) !== null);
+  const base = baseName(name);
+  const findsBins = /node_modules\/\.bin\/?(?::|$)/.test(folders) || binPath.test(name) || view.mayInstall(base);
+  const isInstalled = view.mayInstall(base) || (findsBins && (/^(?:tsx|cross-env)$/.test(base) || binOf(base, view) !== null));
+  if (own === undefined && (view.lacks.includes(base) || (installedLaunchers.test(base) && !isInstalled))) return { type: 'absent' };
   if (own === undefined && isBuiltIn(name)) return null;
-  const found = own !== undefined || isPath ? fileOf(own ?? name, view) : foundAt(binOf(name, view));
+  const isPath = own !== undefined || name.includes('/') || modulePath.test(name);
+  const found = isPath ? fileOf(own ?? name, view) : foundAt(findsBins ? binOf(name, view) : null);
   if (found === null) return null;
-  const line = view.firstLineOf(found.path);
-  if (line.startsWith('#!') ? launchOfScript(line, found.path, [])?.type === 'module' : modulePath.test(found.path))
-    return { type: 'module', execArgv: [], ...found };
-  const interpreter = line.startsWith('#!') ? line.slice(2).trim().split(/\s+/) : line.includes('\0') ? [] : ['sh'];
-  if (!interpreter.some((word) => shells.test(baseName(word))))
-    return refused(`"${name}" is no program of Node.js or the shell: start the service without it, by setting command`);
-  return {
-    type: 'script',
-    argv: [...interpreter, own ?? found.path],
-    isOfVolume: view.originOf(own ?? '') === 'volume',
-  };
+  const isOfVolume = view.originOf(own ?? '') === 'volume';
+  // An installer makes each bin executable, and removes the carriage return from its first line.
+  const isBin = own === undefined && (!isPath || binPath.test(name));
+  const { mode, isConverted } = isBin || isOfVolume ? { mode: null, isConverted: isBin } : view.imageFileOf(found.path);
+  // Linux neither searches the working directory nor adds an extension.
+  if (own === undefined && mode !== null) return null;
+  const line = view.firstLineOf(found.path).replace(isConverted ? /\r$/ : /$^/, '');
+  if (mode === null && !line.includes('#!') && modulePath.test(found.path)) return { type: 'module', execArgv: [], ...found };
+  const program = programOf(name, found, line, mode === null || (mode & 0o111) !== 0, view);
+  // The shell checks a file of a volume when it runs it, because the file can change until then.
+  if (isOfVolume && program.type !== 'module' && program.type !== 'refused') return { type: 'script', argv: [own ?? name], isOfVolume };
+  return program.type === 'script' ? { ...program, argv: [...program.argv, own ?? found.path] } : program;
+}
+
+/** For a script, `argv` has only its interpreter. */
+function programOf(name: string, found: Found, line: string, isExecutable: boolean, view: ProjectView): ProjectProgram {
+  const other = refused(`"${name}" is no program of Node.js or the shell: start the service without it, by setting command`);
+  if (line.includes('\0')) return other;
+  const interpreter = interpreterOf(line, isExecutable);
+  if (interpreter.type === 'unexecutable') return interpreter;
+  const [program = '', argument] = interpreter.words;
+  if (view.lacks.includes(baseName(program)))
+    return { type: 'unexecutable', error: 'ENOENT', message: missingProgram(program, view) };
+  const isPlain = baseName(program) === 'env' ? isNode(argument ?? '') : isNode(program) && argument === undefined;
+  if (isPlain) return { type: 'module', execArgv: [], ...found };
+  const isKnown = line.split(/[\s!]+/).some((word) => isNode(word) || shells.test(baseName(word)));
+  return isKnown ? { type: 'script', argv: interpreter.words, isOfVolume: false } : other;
 }
 
 /** Says that a command does not exist, and what to do. `view` is null in an image without a project. */
 export function missingProgram(name: string, view: ProjectView | null): string {
   if (view === null)
     return `"${name}" is no tool of the built-in shell: do without it, or list the container in notSimulated.containers`;
+  const base = baseName(name);
+  if (!name.includes('/') && (binOf(name, view) ?? (modulePath.test(name) ? view.moduleAt(name) : null)) !== null)
+    return `"${name}" is not in the PATH of the image: start it with ${modulePath.test(name) ? 'node' : 'npx, or add node_modules/.bin to PATH'}`;
+  if (view.lacks.includes(base) || installedLaunchers.test(base))
+    return `the base image has no "${base}": add it in the Dockerfile, or do without it`;
+  if (/\s/.test(name)) return 'the name of the program has a space: give each argument a string of its own';
   if (name.includes('/') || modulePath.test(name)) return `"${name}" is no file of the container: ${buildAdvice(view)}`;
   return `"${name}" is no bin of the project, and no tool of the built-in shell: install its package in the project, or set a command that does without it`;
 }

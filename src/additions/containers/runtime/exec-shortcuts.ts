@@ -2,7 +2,7 @@
  * Answers the exec probes and hooks of a container that the user has declared as not simulated. Their commands are not
  * run: they succeed, after as long as they would have slept.
  */
-import { parseLines } from '../../shell/interpreter/parser.ts';
+import { bashGrammar, parseLines } from '../../shell/interpreter/parse-script.ts';
 import { shellArguments } from '../../shell/interpreter/sh.ts';
 import { ShellSyntaxError, type Word } from '../../shell/interpreter/syntax.ts';
 import { baseName } from '../images/launch.ts';
@@ -32,7 +32,7 @@ function commandsIn(
       )
       .join('');
   try {
-    return (parseLines(script, true) ?? [])
+    return (parseLines(script, bashGrammar) ?? [])
       .flatMap(({ pipelines }) => pipelines.flatMap(({ pipeline }) => pipeline.commands))
       .map((each) => (each.type === 'simple' ? each.words.map(textOf).filter((word) => word !== 'exec') : []));
   } catch (error) {

@@ -161,7 +161,7 @@ export class ContainerProcesses {
           serverCommands: serverCommandsOf(content.type === 'shell' ? content.server : null),
           start: (request, events) => this.#startChild(request, events),
           unsupported: (text) =>
-            later(() => world.simulation.onLeak({ type: 'notice', name: text, caller: text, text })),
+            later(() => world.simulation.onLeak({ type: 'obstacle', name: text, caller: text, text })),
         });
         this.#shell = shell;
         // A loop without waits must let the virtual time pass.

@@ -10,7 +10,7 @@ import type { CommandEnvironment, DryRun, Env } from '../../../node/containers/f
 import { dryRunBytesMax, dryRunStepsMax } from '../../../node/kubelet/limits.ts';
 import type { Files, OpenFile } from '../interpreter/files.ts';
 import { Interpreter } from '../interpreter/interpreter.ts';
-import { parseScript } from '../interpreter/parser.ts';
+import { parseScript } from '../interpreter/parse-script.ts';
 import { baseName } from '../interpreter/paths.ts';
 import { isBash, shellArguments } from '../interpreter/sh.ts';
 import { ShellState } from '../interpreter/shell-state.ts';
@@ -86,7 +86,7 @@ export function isScript([program = '', ...args]: readonly string[]): boolean {
 /** Returns why the shell cannot read the script of a command, or null. */
 function syntaxProblem([program = '', ...args]: readonly string[]): string | null {
   try {
-    parseScript(shellArguments(program, args).script ?? '', isBash(program));
+    parseScript(shellArguments(program, args).script ?? '', { isBash: isBash(program), isDash: false });
     return null;
   } catch (error) {
     if (error instanceof ShellSyntaxError) return `the script cannot be read: ${error.message}`;

@@ -17,14 +17,18 @@ const token = /0[xX][0-9a-fA-F]+|\d+|[A-Za-z_]\w*|(?:<<|>>)=?|\*\*|\+\+|--|\|\||
 
 /**
  * `valueOf` returns the text of a variable, and `assign` stores the result of an assignment. An element of an array has
- * the name `NAME[INDEX]`.
+ * the name `NAME[INDEX]`. dash has neither `++`, `--`, `**` nor the comma.
  */
 export function calculate(
   text: string,
   valueOf: (name: string) => string,
   assign: (name: string, value: number) => void,
+  isDash = false,
 ): number {
-  return new Sum(text.match(token) ?? [], valueOf, assign).result();
+  const all = text.match(token) ?? [];
+  const tokens = isDash ? all.flatMap((each) => (/^(?:\+\+|--|\*\*)$/.test(each) ? [...each] : each)) : all;
+  if (isDash && tokens.includes(',')) throw unexpected(',');
+  return new Sum(tokens, valueOf, assign).result();
 }
 
 class Sum {

@@ -4,18 +4,23 @@
  */
 
 import { attempt } from './files.ts';
-import { applyShellOptions } from './shell-options.ts';
+import { joinPath } from './paths.ts';
+import { report } from './problems.ts';
+import { interpreterAt, notFoundCode, readScript } from './script-file.ts';
+import { applyShellOptions, readShellOptions } from './shell-options.ts';
 import { kill, setTrap, waitFor } from './signal-commands.ts';
-import { readText } from './streams.ts';
+import { FatalError } from './syntax.ts';
+import type { Grammar } from './words.ts';
 import { ended, type Task } from './tasks.ts';
-import { Leave, openReader, type Shell } from './tool.ts';
+import { Leave, type Shell, UnsupportedError } from './tool.ts';
 import { findCommand } from './tools/index.ts';
-import { declare, exportVariables, letBe, readLines, readVariables, setReadonly, unset } from './variable-commands.ts';
+import { declare, exportVariables, letBe, local, readLines, readVariables, setReadonly, unset } from './variable-commands.ts';
 
 type BuiltIn = (shell: Shell, args: readonly string[]) => Task<number>;
 
-/** Commands that `sh` does not have. */
-const ofBash: ReadonlySet<string> = new Set(['declare', 'typeset', 'mapfile', 'readarray']);
+/** Commands that only bash has, and those that BusyBox has too. */
+const ofBash = /^(?:declare|typeset|mapfile|readarray)$/;
+const notOfDash = /^(?:source|let)$/;
 
 const builtInCommands: Readonly<Record<string, BuiltIn>> = {
   ':': () => ended(0),
@@ -24,24 +29,21 @@ const builtInCommands: Readonly<Record<string, BuiltIn>> = {
     yield* streams.stdout.write(`${state.files.folder}\n`);
     return 0;
   },
-  exit: ({ state }, [code]) => leave('exit', code === undefined ? state.lastStatus : Number(code) & 0xff),
-  return: ({ state }, [code]) => leave('return', code === undefined ? state.lastStatus : Number(code) & 0xff),
+  exit: (shell, args) => leave('exit', exitCodeIn(shell, args)),
+  return: (shell, args) => leave('return', exitCodeIn(shell, args)),
   break: (_shell, [loops = '1']) => leave('break', Number(loops)),
   continue: (_shell, [loops = '1']) => leave('continue', Number(loops)),
   export: exportVariables,
-  local: declare,
+  local,
   declare,
   typeset: declare,
   readonly: setReadonly,
   unset,
   let: letBe,
   set: setOptions,
-  shift: ({ state }, [count = '1']) => {
-    state.args = state.args.slice(Number(count));
-    return ended(0);
-  },
+  shift,
   eval: (shell, args) => shell.runText(args.join(' ')),
-  exec: (shell, args) => shell.exec(args),
+  exec,
   command: describeOrRun,
   type: (shell, args) => describeOrRun(shell, ['-v', ...args.filter((word) => !/^-[pP]$/.test(word))]),
   read: readVariables,
@@ -50,37 +52,81 @@ const builtInCommands: Readonly<Record<string, BuiltIn>> = {
   trap: setTrap,
   wait: waitFor,
   kill,
-  jobs: ({ state }) => {
+  *jobs({ state, streams }, args) {
     state.backgrounds = state.backgrounds.filter(({ job }) => !job.isOver);
-    return ended(0);
+    if (args.includes('-p')) for (const { pid } of state.backgrounds) yield* streams.stdout.write(`${pid}\n`);
+    return 0;
   },
-  umask: () => ended(0),
-  ulimit: () => ended(0),
+  umask,
+  ulimit: (shell) => skipped(shell, 'ulimit'),
   '.': runFile,
   source: runFile,
 };
 
-export function builtInCommand(name: string, isBash: boolean): BuiltIn | undefined {
-  return Object.hasOwn(builtInCommands, name) && (isBash || !ofBash.has(name)) ? builtInCommands[name] : undefined;
+export function builtInCommand(name: string, { isBash, isDash }: Grammar): BuiltIn | undefined {
+  const isLacking = (!isBash && ofBash.test(name)) || (isDash && notOfDash.test(name));
+  return Object.hasOwn(builtInCommands, name) && !isLacking ? builtInCommands[name] : undefined;
+}
+
+/** Returns whether an error of this command ends the shell. POSIX.1-2017 2.14. */
+export function isSpecialCommand(name: string): boolean {
+  return /^(?:[:.]|break|continue|eval|exec|exit|export|readonly|return|set|shift|trap|unset)$/.test(name);
 }
 
 function leave(what: Leave['what'], value: number): never {
   throw new Leave(what, value);
 }
 
-function* runFile(shell: Shell, [path = '']: readonly string[]): Task<number> {
+function exitCodeIn({ state }: Shell, [code]: readonly string[]): number {
+  if (code !== undefined && !/^-?\d+$/.test(code)) throw new FatalError(`Illegal number: ${code}`, 2);
+  return code === undefined ? state.lastStatus : Number(code) & 0xff;
+}
+
+function* shift({ state }: Shell, [count = '1']: readonly string[]): Task<number> {
+  const isTooMany = Number(count) > state.args.length;
+  if (isTooMany && state.isDash) throw new FatalError("shift: can't shift that many");
+  if (!isTooMany) state.args = state.args.slice(Number(count));
+  return yield* ended(isTooMany ? 1 : 0);
+}
+
+/** dash has no options, so it takes one for the name of the command. */
+function exec(shell: Shell, args: readonly string[]): Task<number> {
+  const [first = ''] = args;
+  if (shell.state.isDash || !first.startsWith('-')) return shell.exec(args);
+  if (first !== '--') throw new UnsupportedError(`exec: unrecognized option: ${first}`);
+  return shell.exec(args.slice(1));
+}
+
+/** A name without a slash is searched in PATH. Only bash and Alpine's BusyBox also look in the current folder. */
+function* runFile(shell: Shell, [name = '', ...args]: readonly string[]): Task<number> {
   const { state, streams, machine } = shell;
-  const file = openReader({ ...streams, files: state.files, machine }, path);
+  const { files } = state;
+  const folders = (state.get('PATH') ?? '').split(':');
+  const isFile = (path: string): boolean => attempt(() => files.stat(path))?.type === 'file';
+  const looksHere = !state.isPosix || state.dialect === 'busybox';
+  const inPath = (): string | undefined => folders.map((folder) => joinPath(folder, name)).find(isFile);
+  const path = name.includes('/') || (looksHere && isFile(name)) ? name : inPath();
+  if (path === undefined || (!path.startsWith('/dev/') && !isFile(path))) {
+    const message = `.: ${name}: not found${path === undefined && isFile(name) ? `: write ./${name}` : ''}`;
+    throw state.isPosix ? new FatalError(message) : new Error(message);
+  }
+  const outer = state.args;
+  const replacesArguments = args.length > 0 && !state.isDash;
+  if (replacesArguments) state.args = args;
   try {
     return yield* shell.holding(function* (memory) {
-      return yield* shell.runText(yield* readText(file, memory));
+      return yield* shell.runText(yield* readScript({ ...streams, files, machine, memory }, path), { file: path });
     });
+  } catch (error) {
+    if (error instanceof Leave && error.what === 'return') return error.value;
+    throw error;
   } finally {
-    file.close();
+    if (replacesArguments) state.args = outer;
   }
 }
 
-function* changeFolder({ state, streams }: Shell, [path]: readonly string[]): Task<number> {
+function* changeFolder({ state, streams }: Shell, args: readonly string[]): Task<number> {
+  const path = args.find((word) => !/^-[-LP]$/.test(word));
   const former = state.files.folder;
   const target =
     path === undefined
@@ -92,11 +138,12 @@ function* changeFolder({ state, streams }: Shell, [path]: readonly string[]): Ta
   if (type !== 'folder') {
     const reason = type === undefined ? 'No such file or directory' : 'Not a directory';
     yield* streams.stderr.write(`cd: can't cd to ${target}: ${reason}\n`);
-    return 1;
+    return state.isBash ? 1 : 2;
   }
   state.files = state.files.at(target);
   state.variables.set('OLDPWD', former);
   state.variables.set('PWD', state.files.folder);
+  state.exported.add('OLDPWD');
   return 0;
 }
 
@@ -105,16 +152,38 @@ function* setOptions({ state, streams }: Shell, args: readonly string[]): Task<n
     for (const [name, value] of [...state.variables].toSorted()) yield* streams.stdout.write(`${name}='${value}'\n`);
     return 0;
   }
-  const index = applyShellOptions(args, state.options);
-  if (index < args.length) state.args = args.slice(args[index] === '--' ? index + 1 : index);
+  const { changes, operands } = readShellOptions(args);
+  try {
+    applyShellOptions(state, changes);
+  } catch (error) {
+    if (!(error instanceof FatalError)) throw error;
+    const message = `set: ${error.message}`;
+    const goesOn = !state.isPosix || (state.dialect === 'busybox' && error.message.includes('-o '));
+    throw goesOn ? new Error(message) : new FatalError(message, 2);
+  }
+  if (operands !== null) state.args = operands;
   return 0;
 }
 
 function* describeOrRun(shell: Shell, args: readonly string[]): Task<number> {
+  const { state, machine } = shell;
   const [flag, name = ''] = args;
-  if (flag !== '-v' && flag !== '-V') return yield* shell.runArgv(args);
-  const isKnown = builtInCommand(name, shell.state.isBash) !== undefined || shell.state.functions.has(name);
-  if (!isKnown && findCommand(shell.machine, name, shell.state.files, shell.state.get('PATH')) === undefined) return 1;
-  yield* shell.streams.stdout.write(isKnown ? `${name}\n` : `/bin/${name}\n`);
+  if (flag !== '-v' && flag !== '-V')
+    return args.length === 0 ? 0 : yield* shell.runWithoutFunctions(flag === '-p' || flag === '--' ? args.slice(1) : args);
+  const isKnown = builtInCommand(name, state) !== undefined || state.functions.has(name);
+  const isThere = findCommand(machine, name, state.files, state.get('PATH')) !== undefined;
+  if (!isKnown && !isThere && interpreterAt(state, name) === null) return state.isBash ? 1 : notFoundCode;
+  yield* shell.streams.stdout.write(isKnown || name.includes('/') ? `${name}\n` : `/bin/${name}\n`);
+  return 0;
+}
+
+/** The mask and the limits are always the defaults. A script that changes them goes on. */
+function* umask(shell: Shell, [mask]: readonly string[]): Task<number> {
+  if (mask === undefined) yield* shell.streams.stdout.write('0022\n');
+  return /^0*22$/.test(mask ?? '22') ? 0 : yield* skipped(shell, 'umask');
+}
+
+function* skipped(shell: Shell, name: string): Task<number> {
+  if (shell.machine.programs !== undefined) yield* report(shell, new UnsupportedError(`${name} has no effect`));
   return 0;
 }

@@ -10,7 +10,8 @@ import { breathBytesMax, wordCharactersMax } from './limits.ts';
 import { joinPath } from './paths.ts';
 import { escapedPattern, hasWildcard, matchesPattern, replaced, trimmed } from './pattern.ts';
 import type { ShellState } from './shell-state.ts';
-import type { Script, Word, WordPart } from './syntax.ts';
+import { FatalError, type Script, type Word, type WordPart } from './syntax.ts';
+import { UnsupportedError } from './tool.ts';
 import { breath, type Task } from './tasks.ts';
 
 export interface Expander {
@@ -19,6 +20,7 @@ export interface Expander {
   capture(script: Script): Task<string>;
   /** Returns a random integer below 32768. */
   random(): number;
+  readonly uid: number;
 }
 
 /** A partly expanded word. `pattern` is its text with escaped quoted characters. */
@@ -30,16 +32,25 @@ interface Field {
 
 /** The cost of a word in addition to its characters. */
 const wordCost = 16;
+/** The assignments in the arguments of these commands are not split into fields. */
+const declaration = /^(?:export|local|readonly|declare|typeset)$/;
+/** Bash sets these variables itself. */
+const ofBashOnly =
+  /^(?:BASH(?:PID|OPTS|_(?:VERSION|VERSINFO|COMMAND|LINENO|SUBSHELL))?|EPOCH(?:REALTIME|SECONDS)|FUNCNAME|GROUPS|(?:HOST|MACH|OS)TYPE|LINENO|PIPESTATUS|SECONDS|SHELLOPTS|SRANDOM)$/;
 
 /** Expands words to arguments. */
 export function* expandWords(expander: Expander, words: readonly Word[]): Task<string[]> {
   const args: string[] = [];
   let characters = 0;
   for (const word of expander.state.isBash ? withoutBraces(words) : words) {
+    if (declaration.test(args[0] ?? '') && word[0]?.type === 'text' && /^\w+=/.test(word[0].text)) {
+      args.push(yield* expandText(expander, word));
+      continue;
+    }
     for (const field of yield* fieldsOf(expander, word)) {
       characters += field.text.length + wordCost;
       if (characters > wordCharactersMax) throw new Error('argument list too long');
-      const names = hasWildcard(field.pattern) ? namesOf(expander.state, field.pattern) : [];
+      const names = hasWildcard(field.pattern) && !expander.state.options.has('f') ? namesOf(expander.state, field.pattern) : [];
       if (names.length > 0) args.push(...names);
       else args.push(field.text);
     }
@@ -94,13 +105,24 @@ function* fieldsOf(expander: Expander, word: Word): Task<Field[]> {
     current = null;
   };
   const split = (value: string): void => {
-    for (const [position, piece] of value.split(separators(state)).entries()) {
-      if (position > 0) close();
-      if (piece !== '') add(piece, false);
+    for (const [position, piece] of value.split(new RegExp(`(${separators(state).source})`)).entries()) {
+      if (position % 2 === 0 && piece !== '') add(piece, false);
+      // A separator that is no blank ends a field even if that is empty.
+      if (position % 2 === 1 && piece.trim() !== '') add('', false);
+      if (position % 2 === 1) close();
     }
   };
   let isNothing = false;
-  for (const [index, part] of word.entries()) {
+  const parts = [...word];
+  const inner = new Set<WordPart>();
+  for (const [index, part] of parts.entries()) {
+    // The quotes within `${NAME:-"a b"}` keep their effect.
+    const chosen = chosenWord(expander, part);
+    if (chosen !== null) {
+      parts.splice(index + 1, 0, ...chosen);
+      for (const each of chosen) inner.add(each);
+      continue;
+    }
     if (isList(part)) {
       const values = yield* listed(expander, part);
       // Without arguments, "$@" expands to no word, even with its quotes.
@@ -113,11 +135,8 @@ function* fieldsOf(expander: Expander, word: Word): Task<Field[]> {
       continue;
     }
     const value = yield* valueOf(expander, part, index === 0);
-    if (part.isQuoted || part.type === 'text') {
-      if (!isNothing || value !== '') add(value, part.isQuoted);
-      continue;
-    }
-    split(value);
+    if (!part.isQuoted && (part.type !== 'text' || inner.has(part))) split(value);
+    else if (!isNothing || value !== '') add(value, part.isQuoted);
   }
   // If there is only an empty quoted part before the list, no word was begun.
   const begun = current as Field | null;
@@ -126,12 +145,21 @@ function* fieldsOf(expander: Expander, word: Word): Task<Field[]> {
   return fields;
 }
 
+/** Returns the word that replaces an unquoted variable with `-` or `+`, or null. */
+function chosenWord(expander: Expander, part: WordPart): Word | null {
+  if (part.type !== 'variable' || part.isQuoted || part.index || part.isIndirect || !/^:?[-+]$/.test(part.operator))
+    return null;
+  const value = variable(expander, part.name);
+  const isMissing = value === undefined || (part.operator.startsWith(':') && value === '');
+  return isMissing === part.operator.endsWith('-') ? part.word : null;
+}
+
 /** Returns whether a part expands to several words. */
 function isList(part: WordPart): part is Variable {
   if (part.type !== 'variable' || part.operator === 'length') return false;
   const { name, index, operator } = part;
   const isAll = index === '@' || (index === '*' && !part.isQuoted);
-  return isAll || (name === '@' && index === undefined && !/^:?[-=+?]$/.test(operator));
+  return isAll || ((name === '@' || (name === '*' && !part.isQuoted)) && index === undefined && !/^:?[-=+?]$/.test(operator));
 }
 
 function mustFit({ text }: Field): void {
@@ -157,6 +185,8 @@ function* valueOf(expander: Expander, part: WordPart, isFirst: boolean): Task<st
     }
     case 'variable':
       return yield* substituted(expander, part);
+    case 'invalid':
+      throw state.isBash ? new UnsupportedError('this form of ${...} is not known') : new FatalError('bad substitution');
   }
 }
 
@@ -173,6 +203,8 @@ function* substituted(expander: Expander, part: Variable): Task<string> {
   const key = index === undefined ? null : yield* keyOf(expander, name, index);
   const target = key === null ? name : `${name}[${key}]`;
   const named = key === null ? variable(expander, name) : state.element(name, key);
+  if (named === undefined && state.isBash && ofBashOnly.test(name))
+    throw new UnsupportedError(`the variable ${name} of bash is not set`);
   const value = isIndirect && named !== undefined ? variable(expander, named) : named;
   const isMissing = value === undefined || (operator.startsWith(':') && value === '');
   switch (operator) {
@@ -188,11 +220,11 @@ function* substituted(expander: Expander, part: Variable): Task<string> {
       return state.get(target) ?? '';
     case ':?':
     case '?':
-      if (isMissing) throw new Error(`${name}: ${(yield* expandText(expander, part.word)) || 'parameter not set'}`);
+      if (isMissing) throw new FatalError(`${name}: ${(yield* expandText(expander, part.word)) || 'parameter not set'}`);
       return value ?? '';
     default:
       if (value === undefined && state.options.has('u') && name !== '@' && name !== '*')
-        throw new Error(`${name}: parameter not set`);
+        throw new FatalError(`${name}: parameter not set`);
       return yield* changed(expander, part, value ?? '');
   }
 }
@@ -273,6 +305,7 @@ export function sumOf(expander: Expander, text: string): number {
     text,
     (name) => variable(expander, name) ?? '',
     (name, value) => state.set(name, String(value)),
+    state.isDash,
   );
 }
 
@@ -290,12 +323,16 @@ function variable(expander: Expander, name: string): string | undefined {
     case '0':
       return state.name;
     case '*':
+      return state.args.join((state.variables.get('IFS') ?? ' ').charAt(0));
     case '@':
       return state.args.join(' ');
     case '-':
       return [...state.options].filter((option) => option.length === 1).join('');
     case 'RANDOM':
-      return state.get(name) ?? String(expander.random());
+      return state.get(name) ?? (state.isDash ? undefined : String(expander.random()));
+    case 'UID':
+    case 'EUID':
+      return state.get(name) ?? (state.isBash ? String(expander.uid) : undefined);
     default:
       return /^\d+$/.test(name) ? state.args[Number(name) - 1] : state.get(name);
   }

@@ -5,20 +5,20 @@
  */
 import { utf8, utf8Text } from '../../../base/bytes.ts';
 import { assign } from './assignments.ts';
-import { builtInCommand } from './built-in-commands.ts';
-import { isMet } from './conditions.ts';
-import { type Expander, expandPattern, expandText, expandWords, sumOf } from './expand.ts';
+import { builtInCommand, isSpecialCommand } from './built-in-commands.ts';
+import { type CompoundShell, runCompound } from './compound-commands.ts';
+import { expandText, expandWords } from './expand.ts';
+import { withoutTool } from './missing-command.ts';
 import { lastCommandsOf } from './last-commands.ts';
 import { capturedBytesMax, shellDepthMax, tasksMax } from './limits.ts';
 import type { CommandMemory } from './memory.ts';
-import { parseScript } from './parser.ts';
-import { baseName } from './paths.ts';
-import { matchesPattern } from './pattern.ts';
+import { parseValidLines } from './parse-script.ts';
+import { report } from './problems.ts';
 import { withRedirect } from './redirects.ts';
-import { forbiddenCode, interpreterOf } from './script-file.ts';
+import { interpreterAt } from './script-file.ts';
 import type { ShellState } from './shell-state.ts';
 import { BrokenPipe, Held, Pipe, readerOf, type Streams, writerTo } from './streams.ts';
-import type { Command, Item, Pipeline, Redirect, Script, Word } from './syntax.ts';
+import { type Command, FatalError, type Item, type Pipeline, type Redirect, type Script, ShellSyntaxError } from './syntax.ts';
 import { breath, ended, type Job, type Task } from './tasks.ts';
 import {
   type Closing,
@@ -38,9 +38,8 @@ type Variables = Readonly<Record<string, string>>;
 const brokenPipeCode = 141;
 /** Commands whose exit code 1 has its own meaning. They return 2 if their arguments are invalid. */
 const troubledBy2 = new Set(['grep', 'egrep', 'fgrep', 'sort', 'ls', 'test', '[', 'sh']);
-const notFoundCode = 127;
 
-export class Interpreter implements Expander, Shell {
+export class Interpreter implements CompoundShell {
   readonly state: ShellState;
   readonly machine: Machine;
   readonly #depth: number;
@@ -51,6 +50,8 @@ export class Interpreter implements Expander, Shell {
   #last: readonly Command[] = [];
   /** Set by `exec` without a command. */
   #keepsStreams = false;
+  /** The exit code of the last substitution in the current command. */
+  #captured = 0;
 
   constructor(state: ShellState, machine: Machine, streams: Streams, depth = 0) {
     if (depth > shellDepthMax) throw new Error('nested too deeply');
@@ -64,12 +65,42 @@ export class Interpreter implements Expander, Shell {
     return this.#streams;
   }
 
-  /** Parses and runs a script. Returns its exit code. */
-  *runText(text: string, execsLast = false): Task<number> {
+  get uid(): number {
+    return this.machine.user.uid;
+  }
+
+  *runText(text: string, { file, execsLast }: Parameters<Shell['runText']>[1] = {}): Task<number> {
+    const { state } = this;
+    const { script, failure } = parseValidLines(text, state, file ?? state.place);
+    if (execsLast === true && failure === null) this.#last = lastCommandsOf(script, state.isBash);
+    const code = script.length === 0 ? 0 : yield* this.run(script);
+    if (failure === null) return code;
+    state.place = failure.place;
+    // The grammar of dash is complete, but that of bash is not, and BusyBox has `<(...)` of it.
+    const mayBeValid = state.isBash || (!state.isDash && /[<>]\(/.test(text));
+    if (!mayBeValid || this.machine.programs === undefined) throw failure.error;
+    yield* report(this, new UnsupportedError(`${failure.error.message}, or a construct that is not known`));
+    throw new Leave('exit', 2);
+  }
+
+  *runToExit(work: Task<number>): Task<number> {
+    const { state } = this;
+    const code = yield* this.#caught(work);
+    const last = state.traps.get('EXIT');
+    if (last === undefined) return code;
+    state.traps.delete('EXIT');
+    state.lastStatus = code;
     try {
-      const script = parseScript(text, this.state.isBash);
-      if (execsLast) this.#last = lastCommandsOf(script, this.state.isBash);
-      return yield* this.run(script);
+      yield* this.runText(last);
+      return code;
+    } catch (error) {
+      return yield* this.left(error);
+    }
+  }
+
+  *#caught(work: Task<number>): Task<number> {
+    try {
+      return yield* work;
     } catch (error) {
       return yield* this.left(error);
     }
@@ -80,8 +111,8 @@ export class Interpreter implements Expander, Shell {
     if (error instanceof Leave) return error.value;
     if (error instanceof BrokenPipe) return brokenPipeCode;
     if (passesThrough(error)) throw error;
-    yield* this.#reportError(error);
-    return 2;
+    yield* report(this, error as Error);
+    return error instanceof FatalError ? (error.exitCode ?? (this.state.isBash ? 1 : 2)) : 2;
   }
 
   *run(script: Script): Task<number> {
@@ -108,7 +139,9 @@ export class Interpreter implements Expander, Shell {
 
   *#gather(script: Script, held: Held): Task<string> {
     const stdout = writerTo((bytes) => held.push(bytes));
-    this.state.lastStatus = yield* this.subshell({ ...this.#streams, stdout }).runScript(script);
+    const inner = this.subshell({ ...this.#streams, stdout });
+    if (!this.state.isPosix || this.state.dialect === 'busybox') inner.state.options.delete('e');
+    this.#captured = yield* inner.runScript(script);
     return utf8Text(held.whole());
   }
 
@@ -129,12 +162,12 @@ export class Interpreter implements Expander, Shell {
     return copy;
   }
 
-  *runScript(script: Script): Task<number> {
-    try {
-      return yield* this.run(script);
-    } catch (error) {
-      return yield* this.left(error);
-    }
+  runInSubshell(script: Script): Task<number> {
+    return this.subshell(this.#streams).runScript(script);
+  }
+
+  runScript(script: Script): Task<number> {
+    return this.runToExit(this.run(script));
   }
 
   *#runItem({ pipelines, isBackground }: Item): Task<void> {
@@ -159,10 +192,20 @@ export class Interpreter implements Expander, Shell {
       if (operator === '&&' && state.lastStatus !== 0) continue;
       if (operator === '||' && state.lastStatus === 0) continue;
       const isTested = index < pipelines.length - 1 || pipeline.isNegated;
-      state.lastStatus = yield* isTested ? this.#tested(this.#runPipeline(pipeline)) : this.#runPipeline(pipeline);
+      state.lastStatus = yield* isTested ? this.tested(this.#runPipeline(pipeline)) : this.#runPipeline(pipeline);
       if (state.pendingSignals.size > 0) yield* this.#runTraps();
-      const ends = !isTested && state.lastStatus !== 0 && state.options.has('e');
-      if (ends && !this.#isTested) throw new Leave('exit', state.lastStatus);
+      if (isTested || this.#isTested || state.lastStatus === 0 || !failsAsWhole(pipeline)) continue;
+      if (state.traps.has('ERR') && (!state.isInFunction || state.options.has('E'))) yield* this.#runErrorTrap();
+      if (state.options.has('e')) throw new Leave('exit', state.lastStatus);
+    }
+  }
+
+  *#runErrorTrap(): Task<void> {
+    this.#isTested = true;
+    try {
+      yield* this.#runTrap('ERR');
+    } finally {
+      this.#isTested = false;
     }
   }
 
@@ -192,12 +235,10 @@ export class Interpreter implements Expander, Shell {
   }
 
   *#runBetween(command: Command, input: Pipe | undefined, output: Pipe | undefined): Task<number> {
-    const { stdin, stdout, stderr } = this.#streams;
-    const own = this.subshell({ stdin: input ?? stdin, stdout: output ?? stdout, stderr });
+    const { stdin, stdout } = this.#streams;
+    const own = this.subshell({ ...this.#streams, stdin: input ?? stdin, stdout: output ?? stdout });
     try {
-      return yield* own.runCommand(command);
-    } catch (error) {
-      return yield* own.left(error);
+      return yield* own.runToExit(own.runCommand(command));
     } finally {
       output?.endWriting();
       input?.endReading();
@@ -212,68 +253,11 @@ export class Interpreter implements Expander, Shell {
       case 'simple':
         return yield* this.#runSimple(command);
       default:
-        return yield* this.#redirected(command.redirects, () => this.#runCompound(command));
+        return yield* this.#redirected(command.redirects, () => runCompound(this, command));
     }
   }
 
-  *#runCompound(command: Exclude<Command, { type: 'function' | 'simple' }>): Task<number> {
-    switch (command.type) {
-      case 'group':
-        if (command.isSubshell) return yield* this.subshell(this.#streams).runScript(command.body);
-        return yield* this.run(command.body);
-      case 'if':
-        for (const { condition, body } of command.branches)
-          if ((yield* this.#tested(this.run(condition))) === 0) return yield* this.run(body);
-        if (command.otherwise !== null) return yield* this.run(command.otherwise);
-        this.state.lastStatus = 0;
-        return 0;
-      case 'while':
-        return yield* this.#loop(() => this.#goesOn(command), command.body);
-      case 'for':
-        return yield* this.#runFor(command);
-      case 'case':
-        return yield* this.#runCase(command);
-      case 'condition':
-        return (yield* isMet(this, command.condition)) ? 0 : 1;
-      case 'sum':
-        return (yield* this.#sum(command.sum)) === 0 ? 1 : 0;
-      case 'count':
-        return yield* this.#count(command);
-    }
-  }
-
-  *#count({ first, condition, next, body }: Extract<Command, { type: 'count' }>): Task<number> {
-    const sum = (word: Word): Task<number> => this.#sum(word);
-    yield* sum(first);
-    let isFirst = true;
-    return yield* this.#loop(function* () {
-      if (!isFirst) yield* sum(next);
-      isFirst = false;
-      return (
-        condition.every((part) => part.type === 'text' && part.text.trim() === '') || (yield* sum(condition)) !== 0
-      );
-    }, body);
-  }
-
-  *#sum(word: Word): Task<number> {
-    return sumOf(this, yield* expandText(this, word));
-  }
-
-  *#runFor({ name, words, body }: Extract<Command, { type: 'for' }>): Task<number> {
-    const values = words === null ? [...this.state.args] : yield* expandWords(this, words);
-    const next = (): Task<boolean> => {
-      const value = values.shift();
-      if (value !== undefined) this.state.set(name, value);
-      return ended(value !== undefined);
-    };
-    return yield* this.#loop(next, body);
-  }
-
-  *#goesOn({ condition, isUntil }: Extract<Command, { type: 'while' }>): Task<boolean> {
-    return ((yield* this.#tested(this.run(condition))) === 0) !== isUntil;
-  }
-
-  *#tested(condition: Task<number>): Task<number> {
+  *tested(condition: Task<number>): Task<number> {
     const outer = this.#isTested;
     this.#isTested = true;
     try {
@@ -283,66 +267,51 @@ export class Interpreter implements Expander, Shell {
     }
   }
 
-  *#loop(next: () => Task<boolean>, body: Script): Task<number> {
-    let status = 0;
-    while (yield* next()) {
-      try {
-        status = yield* this.run(body);
-      } catch (error) {
-        if (!(error instanceof Leave) || (error.what !== 'break' && error.what !== 'continue')) throw error;
-        if (error.value > 1) throw new Leave(error.what, error.value - 1);
-        status = 0;
-        if (error.what === 'break') break;
-      }
-    }
-    this.state.lastStatus = status;
-    return status;
-  }
-
-  *#runCase({ word, branches }: Extract<Command, { type: 'case' }>): Task<number> {
-    const value = yield* expandText(this, word);
-    for (const { patterns, body } of branches) {
-      for (const pattern of patterns) {
-        if (!matchesPattern(value, yield* expandPattern(this, pattern))) continue;
-        this.state.lastStatus = 0;
-        return yield* this.run(body);
-      }
-    }
-    return 0;
-  }
-
   *#runSimple(command: Extract<Command, { type: 'simple' }>): Task<number> {
-    const { assignments, words, arrays, redirects } = command;
-    const before = this.state.lastStatus;
+    const { assignments, words, arrays, redirects, place } = command;
+    const { state } = this;
+    state.place = place;
+    this.#captured = 0;
     try {
       const argv = yield* expandWords(this, words);
-      if (this.state.options.has('x')) yield* this.#streams.stderr.write(`+ ${argv.join(' ')}\n`);
+      if (state.options.has('x')) yield* this.#streams.stderr.write(`+ ${argv.join(' ')}\n`);
       if (argv.length > 0) {
-        const values: [string, string][] = [];
-        for (const { name, value } of assignments) values.push([name, yield* expandText(this, value)]);
-        const isExec = this.#last.includes(command) && this.state.traps.size === 0;
-        const code = yield* this.#redirected(redirects, () => this.runArgv(argv, Object.fromEntries(values), isExec));
+        const values: Record<string, string> = {};
+        for (const { name, value } of assignments)
+          values[name] = yield* this.#withVariables(() => expandText(this, value), values);
+        const isExec = this.#last.includes(command) && state.traps.size === 0;
+        const isSpecial = state.isPosix && isSpecialCommand(argv[0] ?? '');
+        const code = yield* this.#redirected(redirects, () => this.runArgv(argv, values, isExec), isSpecial);
         for (const array of arrays) yield* assign(this, array);
         return code;
       }
       for (const assignment of assignments) yield* assign(this, assignment);
       // `x=$(false)` has the exit code of the substitution.
-      const status = this.state.lastStatus === before ? 0 : this.state.lastStatus;
-      return yield* this.#redirected(redirects, () => ended(status));
+      return yield* this.#redirected(redirects, () => ended(this.#captured));
     } catch (error) {
-      if (error instanceof Leave || passesThrough(error)) throw error;
-      yield* this.#reportError(error);
-      return 1;
+      if (endsShell(error)) throw error;
+      return yield* this.#failed(error as Error, 1);
     }
   }
 
+  *#failed(error: Error, code: number, name?: string): Task<number> {
+    yield* report(this, error, name);
+    if (!(error instanceof UnsupportedError)) return code;
+    return this.machine.programs?.isDryRun === true ? 0 : (error.exitCode ?? code);
+  }
+
   /** Runs a command in place of this shell, as its only one. Returns its exit code. */
-  *runAlone(argv: readonly string[]): Task<number> {
-    try {
-      return yield* this.runArgv(argv, {}, true);
-    } catch (error) {
-      return yield* this.left(error);
-    }
+  runAlone(argv: readonly string[]): Task<number> {
+    return this.#caught(this.runArgv(argv, {}, true));
+  }
+
+  /** Does the same as a container runtime would, which does not give a file without `#!` to a shell. */
+  *runFirst(argv: readonly string[]): Task<number> {
+    const [name = ''] = argv;
+    const found = interpreterAt(this.state, name);
+    const isOwn = findCommand(this.machine, name, this.state.files) === undefined;
+    if (!isOwn || found?.type !== 'unexecutable' || found.error !== 'ENOEXEC') return yield* this.runAlone(argv);
+    return yield* this.#failed(new Error(found.message), 1, name);
   }
 
   *exec(argv: readonly string[]): Task<number> {
@@ -355,31 +324,32 @@ export class Interpreter implements Expander, Shell {
 
   /** Runs a command: a function of the script, a command of the shell, or a tool. */
   *runArgv(argv: readonly string[], extra: Variables = {}, isExec = false): Task<number> {
-    return yield* this.holding((memory) => this.#runHolding(argv, extra, isExec, memory));
+    const own = this.state.functions.get(argv[0] ?? '');
+    return yield* this.holding((memory) => this.#runHolding(argv, own, extra, isExec, memory));
   }
 
-  *#runHolding(argv: readonly string[], extra: Variables, isExec: boolean, memory: CommandMemory): Task<number> {
+  *runWithoutFunctions(argv: readonly string[]): Task<number> {
+    return yield* this.holding((memory) => this.#runHolding(argv, undefined, {}, false, memory));
+  }
+
+  *#runHolding(
+    argv: readonly string[],
+    own: Command | undefined,
+    extra: Variables,
+    isExec: boolean,
+    memory: CommandMemory,
+  ): Task<number> {
     memory.take(argv.reduce((characters, word) => characters + word.length, 0));
     const [name = '', ...args] = argv;
-    const own = this.state.functions.get(name);
-    if (own !== undefined) return yield* this.#withVariables(() => this.#callFunction(own, args), extra);
-    const builtIn = builtInCommand(name, this.state.isBash);
-    if (builtIn !== undefined) return yield* this.#withVariables(() => builtIn(this, args), extra);
     const { machine, state } = this;
-    const { stderr } = this.#streams;
+    if (own !== undefined) return yield* this.#withVariables(() => this.#callFunction(own, args), extra);
+    const builtIn = builtInCommand(name, state);
+    if (builtIn !== undefined) return yield* this.#withVariables(() => builtIn(this, args), extra);
     const tool = findCommand(machine, name, state.files, extra['PATH'] ?? state.get('PATH'));
     if (tool === undefined) {
-      const interpreter = yield* interpreterOf({ ...this.#streams, files: state.files, machine, memory }, name);
-      if (interpreter?.type === 'forbidden') {
-        yield* stderr.write(`${state.name}: ${name}: Permission denied\n`);
-        return forbiddenCode;
-      }
-      // Only tools can be interpreters. If scripts were allowed, they could call each other forever.
-      if (interpreter !== null && findCommand(machine, baseName(interpreter.words[0] ?? ''), state.files) !== undefined)
-        return yield* this.runArgv([...interpreter.words, name, ...args], extra, isExec);
-      if (machine.programs !== undefined) return yield* machine.programs.missing(name, stderr, state.files);
-      yield* stderr.write(`${state.name}: ${name}: not found\n`);
-      return notFoundCode;
+      const found = withoutTool(this, name);
+      if ('error' in found) return yield* this.#failed(found.error, found.code);
+      return yield* this.runArgv([...found.words, name, ...args], extra, isExec);
     }
     const env = { ...state.environment(), ...extra };
     const ownProcess = isExec
@@ -388,20 +358,18 @@ export class Interpreter implements Expander, Shell {
     const run: ToolCall['run'] = (inner, streams, more, placement) =>
       this.#runInner(inner, streams, { ...extra, ...more }, placement);
     const newShell: ToolCall['newShell'] = (own, streams) => new Interpreter(own, machine, streams);
-    const { files } = state;
+    const { files, dialect } = state;
+    const call = { ...this.#streams, name, args, env, files, dialect, machine, ownProcess, memory, run, newShell };
     try {
-      return yield* tool({ ...this.#streams, name, args, env, files, machine, ownProcess, memory, run, newShell });
+      return yield* tool({ report: (error) => report(this, error, name), ...call });
     } catch (error) {
       if (error instanceof Leave || passesThrough(error)) throw error;
-      const problem = `${name}: ${(error as Error).message}`;
-      if (error instanceof UnsupportedError) machine.unsupported(problem);
-      yield* stderr.write(`${problem}\n`);
-      return error instanceof UsageError && troubledBy2.has(name) ? 2 : 1;
+      return yield* this.#failed(error as Error, error instanceof UsageError && troubledBy2.has(name) ? 2 : 1, name);
     }
   }
 
   /** `IFS=, read a b`: the variables only apply to this command. */
-  *#withVariables(run: () => Task<number>, extra: Variables): Task<number> {
+  *#withVariables<Result>(run: () => Task<Result>, extra: Variables): Task<Result> {
     const { variables, exported } = this.state;
     const outer = Object.keys(extra).map((name) => [name, variables.get(name), exported.has(name)] as const);
     for (const [name, value] of Object.entries(extra)) {
@@ -428,6 +396,7 @@ export class Interpreter implements Expander, Shell {
   ): Task<number> {
     const copy = this.subshell({ stdin: streams.stdin, stdout: streams.stdout, stderr: streams.stderr });
     if (ownProcess !== undefined) copy.state.ownProcess = ownProcess;
+    copy.state.functions.clear();
     if (folder !== undefined) copy.state.files = copy.state.files.at(folder);
     for (const [key, value] of Object.entries(env)) {
       if (value === null) copy.state.variables.delete(key);
@@ -458,13 +427,21 @@ export class Interpreter implements Expander, Shell {
     }
   }
 
-  *#redirected(redirects: readonly Redirect[], work: () => Task<number>): Task<number> {
+  /** A redirection that fails ends the shell if it belongs to a special command, such as `exec`. */
+  *#redirected(redirects: readonly Redirect[], work: () => Task<number>, isSpecial = false): Task<number> {
     if (redirects.length === 0) return yield* work();
     const outer = this.#streams;
     this.#keepsStreams = false;
     const opened: Closing[] = [];
     try {
-      for (const redirect of redirects) this.#streams = yield* withRedirect(this, redirect, opened);
+      try {
+        for (const redirect of redirects) this.#streams = yield* withRedirect(this, redirect, opened);
+      } catch (error) {
+        if (endsShell(error)) throw error;
+        const code = yield* this.#failed(error as Error, this.state.isDash ? 2 : 1);
+        if (isSpecial && code !== 0 && !this.machine.tty) throw new Leave('exit', code);
+        return code;
+      }
       return yield* work();
     } finally {
       if (!this.#keepsStreams) this.#streams = outer;
@@ -473,18 +450,29 @@ export class Interpreter implements Expander, Shell {
     }
   }
 
-  /** A trap leaves `$?` as it was. */
   *#runTraps(): Task<void> {
-    const { state } = this;
-    for (const signal of state.pendingSignals) {
-      const { lastStatus } = state;
-      state.pendingSignals.delete(signal);
-      yield* this.run(parseScript(state.traps.get(signal) ?? '', state.isBash));
-      state.lastStatus = lastStatus;
+    for (const signal of this.state.pendingSignals) {
+      this.state.pendingSignals.delete(signal);
+      yield* this.#runTrap(signal);
     }
   }
 
-  *#reportError(error: unknown): Task<void> {
-    yield* this.#streams.stderr.write(`${this.state.name}: ${(error as Error).message}\n`);
+  /** A trap leaves `$?` as it was. */
+  *#runTrap(name: string): Task<void> {
+    const { state } = this;
+    const { lastStatus } = state;
+    yield* this.runText(state.traps.get(name) ?? '');
+    state.lastStatus = lastStatus;
   }
+}
+
+function endsShell(error: unknown): boolean {
+  return error instanceof Leave || error instanceof FatalError || error instanceof ShellSyntaxError || passesThrough(error);
+}
+
+/** `set -e` applies to the commands within a group or a loop, and not again to its exit code. */
+function failsAsWhole({ commands }: Pipeline): boolean {
+  const [first] = commands;
+  if (commands.length > 1 || first === undefined) return true;
+  return first.type === 'group' ? first.isSubshell : /^(?:simple|condition|sum)$/.test(first.type);
 }

@@ -10,7 +10,7 @@ import type { Command, Script } from './syntax.ts';
  * read all of the text by then: busybox not if it ends with a newline, and bash not if it ends with a blank line.
  */
 export function execsLastCommand(dialect: Dialect, text: string): boolean {
-  return dialect !== 'dash' && !(dialect === 'bash' ? /\n[ \t]*\n\s*$/ : /\n\s*$/).test(text);
+  return dialect !== 'dash' && dialect !== 'newDash' && !(dialect === 'bash' ? /\n[ \t]*\n\s*$/ : /\n\s*$/).test(text);
 }
 
 /**

@@ -14,31 +14,7 @@ import {
   ShellSyntaxError,
   type Word,
 } from './syntax.ts';
-import { type Cursor, isMetacharacter, readIndex, readQuoted, readSum, readWord } from './words.ts';
-
-/** Parses a whole script. Throws ShellSyntaxError. */
-export function parseScript(text: string, isBash = false): Script {
-  const parser = new Parser({ text, isBash, at: 0 }, 0);
-  const script = parser.script();
-  parser.expectEnd();
-  return script;
-}
-
-/**
- * Parses the first lines of a script. Returns null if they end in the middle of a command. Throws ShellSyntaxError.
- */
-export function parseLines(text: string, isBash = false): Script | null {
-  const cursor: Cursor = { text, isBash, at: 0 };
-  const parser = new Parser(cursor, 0);
-  try {
-    const script = parser.script();
-    parser.expectEnd();
-    return cursor.isCutOff === true || text.endsWith('\\\n') ? null : script;
-  } catch (error) {
-    if (error instanceof ShellSyntaxError && (error.isCutOff || cursor.at >= text.length)) return null;
-    throw error;
-  }
-}
+import { type Cursor, innerCursor, isMetacharacter, readIndex, readQuoted, readSum, readWord } from './words.ts';
 
 const endings = new Set(['then', 'else', 'elif', 'fi', 'do', 'done', 'esac', '}']);
 
@@ -57,7 +33,7 @@ interface HereDocument {
   target: Word;
 }
 
-class Parser {
+export class Parser {
   readonly #cursor: Cursor;
   readonly #depth: number;
   /** The here-documents whose text begins after the current line. All parsers of a string share them. */
@@ -70,10 +46,11 @@ class Parser {
     this.#documents = documents;
   }
 
-  script(): Script {
+  /** `onLine` gets the commands so far, each time they end with their line. */
+  script(onLine?: (items: Script) => void): Script {
     const items: Item[] = [];
     for (;;) {
-      this.#skipLines();
+      if (this.#skipLines()) onLine?.(items);
       if (this.#atEnd() || this.#peek(')') || this.#peek(';;') || endings.has(this.#peekWord())) return items;
       items.push(this.#item());
     }
@@ -130,6 +107,7 @@ class Parser {
       case 'case':
         return this.#case();
       case '[[':
+        if (this.#cursor.isDash) return this.#simple();
         this.#takeWord('[[');
         return {
           type: 'condition',
@@ -208,7 +186,7 @@ class Parser {
     const parts = this.#cursor.text.slice(start, this.#cursor.at - 2).split(';');
     if (parts.length !== 3) throw new ShellSyntaxError('expected two ";" in "for (("');
     const [first = [], condition = [], next = []] = parts.map((text) =>
-      readQuoted({ text, isBash: true, at: 0 }, null, this.#readNested),
+      readQuoted(innerCursor(this.#cursor, text), null, this.#readNested),
     );
     this.#skipBlanks();
     if (this.#peek(';')) this.#cursor.at += 1;
@@ -237,7 +215,7 @@ class Parser {
         patterns.push(this.#word());
       }
       this.#take(')');
-      branches.push({ patterns, body: this.#inner() });
+      branches.push({ patterns, body: this.#nested(this.#cursor) });
       this.#skipLines();
       if (this.#peek(';;')) this.#cursor.at += 2;
       else if (this.#peekWord() !== 'esac') throw new ShellSyntaxError('expected ";;"');
@@ -251,7 +229,8 @@ class Parser {
     const match =
       /^()([A-Za-z_][\w-]*)[ \t]*\([ \t]*\)/.exec(text) ??
       /^(function)[ \t]+([A-Za-z_][\w-]*)(?:[ \t]*\([ \t]*\))?(?=\s)/.exec(text);
-    if (match === null) return null;
+    if (match === null || (this.#cursor.isDash && match[1] !== '')) return null;
+    if (this.#cursor.isDash && match[2]?.includes('-')) throw new ShellSyntaxError('bad function name');
     this.#cursor.at += match[0].length;
     this.#skipLines();
     return {
@@ -266,6 +245,7 @@ class Parser {
     const arrays: Assignment[] = [];
     const words: Word[] = [];
     const redirects: Redirect[] = [];
+    const place = this.#cursor.placeOf(this.#cursor.at);
     for (;;) {
       this.#skipBlanks();
       const redirect = this.#redirect();
@@ -293,7 +273,7 @@ class Parser {
         this.#atEnd() ? 'unexpected end of file' : `unexpected "${this.#cursor.text.charAt(this.#cursor.at)}"`,
       );
     }
-    return { type: 'simple', assignments, words, arrays, redirects };
+    return { type: 'simple', assignments, words, arrays, redirects, place };
   }
 
   #assignment(): Assignment | null {
@@ -349,10 +329,10 @@ class Parser {
   }
 
   #redirect(): Redirect | null {
-    const match = /^(\d?)(<<<|<<-?|>>|>&|<&|>\||&>>?|<|>)/.exec(
+    const match = /^(\d?)(<<<|<<-?|>>|>&|<&|<>|>\||&>>?|<|>)/.exec(
       this.#cursor.text.slice(this.#cursor.at, this.#cursor.at + 5),
     );
-    if (match === null) return null;
+    if (match === null || (this.#cursor.isDash && match[0].includes('&>'))) return null;
     this.#cursor.at += match[0].length;
     const [, number = '', sign = ''] = match;
     const descriptor = number === '' ? (sign.startsWith('<') ? 0 : 1) : Number(number);
@@ -362,7 +342,7 @@ class Parser {
     if (target.length === 0) throw new ShellSyntaxError('expected a file name');
     // Redirects standard output and standard error to one file. The descriptor 12 stands for both.
     if (sign.startsWith('&>')) return { descriptor: bothOutputs, operator: sign === '&>' ? '>' : '>>', target };
-    const operator = sign === '>|' ? '>' : sign === '<&' ? '>&' : (sign as '<' | '>' | '>>' | '>&');
+    const operator = sign === '>|' ? '>' : (sign as Redirect['operator']);
     return { descriptor, operator, target };
   }
 
@@ -407,7 +387,7 @@ class Parser {
       const text = lines.join('');
       document.target = document.isPlain
         ? [{ type: 'text', text, isQuoted: true }]
-        : readQuoted({ text, isBash: this.#cursor.isBash, at: 0 }, null, this.#readNested);
+        : readQuoted(innerCursor(this.#cursor, text), null, this.#readNested);
     }
   }
 
@@ -418,7 +398,9 @@ class Parser {
   }
 
   #inner(): Script {
-    return this.#nested(this.#cursor);
+    const script = this.#nested(this.#cursor);
+    if (script.length === 0 && !this.#atEnd()) this.expectEnd();
+    return script;
   }
 
   #word(): Word {
@@ -437,7 +419,7 @@ class Parser {
   /** Returns the next unquoted word without consuming it. Returns an empty string if there is none. */
   #peekWord(): string {
     this.#skipBlanks();
-    return /^[^\s;&|<>()$`"'\\]+/.exec(this.#cursor.text.slice(this.#cursor.at, this.#cursor.at + 64))?.[0] ?? '';
+    return /^[^ \t\n;&|<>()$`"'\\]+/.exec(this.#cursor.text.slice(this.#cursor.at, this.#cursor.at + 64))?.[0] ?? '';
   }
 
   #takeWord(word: string): void {
@@ -463,11 +445,15 @@ class Parser {
     }
   }
 
-  #skipLines(): void {
+  /** Returns whether a line has ended. */
+  #skipLines(): boolean {
+    let hasEnded = false;
     for (this.#skipBlanks(); this.#peek('\n'); this.#skipBlanks()) {
       this.#cursor.at += 1;
       this.#readDocuments();
+      hasEnded = true;
     }
+    return hasEnded;
   }
 }
 

@@ -2,13 +2,20 @@
 import { interruptedExitCode } from '../../../base/line-discipline.ts';
 import { execsLastCommand } from './last-commands.ts';
 import { openCommandCharactersMax } from './limits.ts';
-import { parseLines, parseScript } from './parser.ts';
+import { attempt } from './files.ts';
+import { parseLines } from './parse-script.ts';
+import { notFoundCode, readScript } from './script-file.ts';
+import { FatalError } from './syntax.ts';
 import { baseName } from './paths.ts';
-import { applyShellOptions } from './shell-options.ts';
+import { applyShellOptions, readShellOptions, type ShellOptions } from './shell-options.ts';
 import { type Dialect, ShellState } from './shell-state.ts';
 import { readLine, readText } from './streams.ts';
 import type { Job, Task } from './tasks.ts';
-import { Interrupted, Leave, openReader, type Shell, type ToolCall } from './tool.ts';
+import { Interrupted, Leave, type Shell, type ToolCall, UnsupportedError } from './tool.ts';
+
+type Variables = ToolCall['env'];
+
+const harmlessOptions = /^--(?:login|noediting|noprofile|norc)$/;
 
 /** Returns whether a command of this name is bash, which has more features than `sh`. */
 export function isBash(name: string): boolean {
@@ -21,31 +28,29 @@ export function sh(call: ToolCall): Task<number> {
 }
 
 function dialectOf({ name, machine }: ToolCall): Dialect {
+  const ofImage = machine.programs?.dialect ?? 'busybox';
   if (isBash(name)) return 'bash';
-  const own = baseName(name);
-  return own === 'dash' ? own : own === 'ash' ? 'busybox' : (machine.programs?.dialect ?? 'busybox');
+  if (baseName(name) === 'dash') return ofImage === 'newDash' ? ofImage : 'dash';
+  return baseName(name) === 'ash' ? 'busybox' : ofImage;
+}
+
+/** Returns the variables that a shell passes on. dash drops those whose names it cannot use, such as `app.port`. */
+export function exportedByShell(env: Variables, dialect: Dialect, folder: string): Variables {
+  const drops = dialect === 'dash' || dialect === 'newDash';
+  const kept = Object.entries(env).filter(([name]) => !drops || /^[A-Za-z_]\w*$/.test(name));
+  return { ...Object.fromEntries(kept), PWD: folder };
 }
 
 function* runShell(call: ToolCall): Task<number> {
-  const { options, script, name, args, isFile } = shellArguments(call.name, call.args);
-  const state = new ShellState(call.env, call.files, name, args);
-  const { stdin, stdout, stderr, ownProcess } = call;
-  Object.assign(state, { dialect: dialectOf(call), ownProcess, pid: ownProcess.pid });
+  const given = shellArguments(call.name, call.args);
+  const { stdin, stdout, stderr, ownProcess, files } = call;
+  const dialect = dialectOf(call);
+  const state = new ShellState(exportedByShell(call.env, dialect, files.folder), files, given.name, given.args);
+  Object.assign(state, { dialect, isPosix: !isBash(call.name), ownProcess, pid: ownProcess.pid });
   ownProcess.program = 'shell';
-  if (state.isBash && isFile) state.set('BASH_SOURCE[0]', name);
-  for (const option of options) state.options.add(option);
+  if (state.isBash && given.isFile) state.set('BASH_SOURCE[0]', given.name);
   const shell = call.newShell(state, { stdin, stdout, stderr });
-  const code = yield* runIn(shell, call, script, isFile);
-  const last = state.traps.get('EXIT');
-  if (last === undefined) return code;
-  state.traps.delete('EXIT');
-  state.lastStatus = code;
-  try {
-    yield* shell.run(parseScript(last, state.isBash));
-    return code;
-  } catch (error) {
-    return yield* shell.left(error);
-  }
+  return yield* shell.runToExit(runIn(shell, call, given));
 }
 
 /** Returns the exit code of a command that has ended, also if Ctrl-C has ended it. */
@@ -58,19 +63,17 @@ export function exitCodeOf(job: Job<number>): number {
   }
 }
 
-function* runIn(shell: Shell, call: ToolCall, script: string | null, isFile: boolean): Task<number> {
-  if (script !== null && isFile) return yield* shell.runText(yield* textOf(call, script));
-  if (script !== null) return yield* shell.runText(script, execsLastCommand(shell.state.dialect, script));
-  return yield* call.machine.tty ? converse(shell, call) : follow(shell, call);
-}
-
-function* textOf(call: ToolCall, path: string): Task<string> {
-  const file = openReader(call, path);
-  try {
-    return yield* readText(file, call.memory);
-  } finally {
-    file.close();
-  }
+function* runIn(shell: Shell, call: ToolCall, { options, script, isFile }: ShellArguments): Task<number> {
+  const { state, machine } = shell;
+  // The profiles of the usual base images only set the prompt and the default PATH, so a login shell is like any other.
+  applyShellOptions(state, options.filter(({ name }) => name !== 'c' && name !== 'l'));
+  const other = call.args.find((word, at) => at < longOptionsIn(call.args) && !harmlessOptions.test(word));
+  if (other !== undefined) throw new UnsupportedError(`unrecognized option: ${other}`);
+  if (script === null) return yield* machine.tty ? converse(shell, call) : follow(shell, call);
+  if (!isFile) return yield* shell.runText(script, { execsLast: execsLastCommand(state.dialect, script) });
+  if (state.isBash && !script.startsWith('/dev/') && attempt(() => call.files.stat(script)) === undefined)
+    throw new FatalError(`${script}: No such file or directory`, notFoundCode);
+  return yield* shell.runText(yield* readScript(call, script), { file: script });
 }
 
 /**
@@ -89,7 +92,7 @@ function* follow(shell: Shell, { stdin, memory }: ToolCall): Task<number> {
       if (waiting.length > openCommandCharactersMax) {
         return yield* shell.runText(waiting + (yield* readText(stdin, memory)));
       }
-      const script = parseLines(waiting, state.isBash);
+      const script = parseLines(waiting, state);
       if (script === null) continue;
       waiting = '';
       yield* shell.run(script);
@@ -110,7 +113,7 @@ function* converse(shell: Shell, { stdout, stdin, memory }: ToolCall): Task<numb
       if (line === null) return shell.state.lastStatus;
       waiting += `${line.replace(/\r$/, '')}\n`;
       prompt = '> ';
-      const script = parseLines(waiting, shell.state.isBash);
+      const script = parseLines(waiting, shell.state);
       if (script === null) continue;
       yield* shell.run(script);
     } catch (error) {
@@ -127,30 +130,28 @@ function promptOf({ state }: Shell): string {
 }
 
 interface ShellArguments {
-  readonly options: readonly string[];
+  readonly options: ShellOptions['changes'];
   readonly script: string | null;
   readonly isFile: boolean;
   readonly name: string;
   readonly args: readonly string[];
 }
 
-/** Reads the arguments of the shell with the name `name`. Long options, such as `--noprofile`, have no effect. */
+function longOptionsIn(words: readonly string[]): number {
+  const index = words.findIndex((word) => !/^--[a-z]/.test(word));
+  return index < 0 ? words.length : index;
+}
+
+/** Reads the arguments of the shell with the name `name`. */
 export function shellArguments(name: string, words: readonly string[]): ShellArguments {
-  const args = words.slice(
-    Math.max(
-      0,
-      words.findIndex((word) => !/^--[a-z]+$/.test(word)),
-    ),
-  );
-  const given = new Set<string>();
-  const index = applyShellOptions(args, given);
-  const options = ['a', 'e', 'u', 'x', 'pipefail'].filter((option) => given.has(option));
-  const operands = args.slice(args[index] === '--' ? index + 1 : index);
-  if (given.has('c')) {
-    const [script = '', own = name, ...rest] = operands;
+  const { changes: options, operands } = readShellOptions(words.slice(longOptionsIn(words)));
+  const has = (letter: string): boolean => options.some((option) => option.name === letter);
+  if (has('c')) {
+    const [script = '', own = name, ...rest] = operands ?? [];
     return { options, script, isFile: false, name: own, args: rest };
   }
-  const [file, ...rest] = operands;
+  const [file, ...rest] = operands ?? [];
+  if (has('s')) return { options, script: null, isFile: false, name, args: operands ?? [] };
   if (file === undefined || file === '-') return { options, script: null, isFile: false, name, args: rest };
   return { options, script: file, isFile: true, name: file, args: rest };
 }

@@ -2,10 +2,11 @@
  * The state of one instance of the built-in shell: variables, functions, arguments, options, traps and background jobs.
  * A subshell gets a copy.
  */
+import { FatalError } from './syntax.ts';
 import type { Files } from './files.ts';
 import { variableCharactersMax } from './limits.ts';
 import { Process } from './process.ts';
-import type { Command } from './syntax.ts';
+import type { Command, Locate } from './syntax.ts';
 import type { Job } from './tasks.ts';
 
 /** Variables by name, with a limit for their size. An element of an array has the name `NAME[KEY]`. */
@@ -49,8 +50,8 @@ export interface Background {
   readonly job: Job<number>;
 }
 
-/** Which real shell this one follows. `dash` is that of Debian. */
-export type Dialect = 'bash' | 'busybox' | 'dash';
+/** Which real shell this one follows. `dash` is that of Debian 12, and `newDash` that of Debian 13, with pipefail. */
+export type Dialect = 'bash' | 'busybox' | 'dash' | 'newDash';
 
 const elementName = /^(\w+)\[(.*)\]$/s;
 
@@ -76,6 +77,11 @@ export class ShellState {
   /** `$!`: the id of the last background job, or 0 if there was none. */
   lastJob = 0;
   dialect: Dialect = 'busybox';
+  /** False for bash, unless it was started as `sh`. */
+  isPosix = true;
+  /** Finds the command that runs now. */
+  place: Locate = () => null;
+  readonlyNames = new Set<string>();
   #arrays = new Map<string, ShellArray>();
   /** The previous values of the variables that are local to the current function. Null outside of functions. */
   #shadowed: Map<string, Kept> | null = null;
@@ -95,6 +101,14 @@ export class ShellState {
     return this.dialect === 'bash';
   }
 
+  get isDash(): boolean {
+    return this.dialect === 'dash' || this.dialect === 'newDash';
+  }
+
+  get isInFunction(): boolean {
+    return this.#shadowed !== null;
+  }
+
   copy(): ShellState {
     const copy = new ShellState({}, this.files, this.name, this.args);
     for (const [key, value] of this.variables) copy.variables.set(key, value);
@@ -106,6 +120,10 @@ export class ShellState {
     copy.lastJob = this.lastJob;
     copy.dialect = this.dialect;
     copy.pid = this.pid;
+    copy.isPosix = this.isPosix;
+    copy.place = this.place;
+    copy.readonlyNames = new Set(this.readonlyNames);
+    copy.#shadowed = this.#shadowed && new Map();
     return copy;
   }
 
@@ -125,6 +143,7 @@ export class ShellState {
 
   /** Sets a variable or an element `NAME[KEY]`. */
   set(name: string, value: string): void {
+    if (this.readonlyNames.has(name)) throw new FatalError(`${name}: is read only`);
     if (this.options.has('a')) this.exported.add(name);
     const [, array = name, key = '0'] = elementName.exec(name) ?? [];
     if (array !== name || this.#arrays.has(name)) this.setElement(array, key, value);
@@ -194,6 +213,7 @@ export class ShellState {
 
   #restore(name: string, { plain, isKeyed, elements }: Kept): void {
     this.unset(name);
+    this.readonlyNames.delete(name);
     if (elements !== null) this.declareArray(name, isKeyed);
     for (const [key, value] of elements ?? []) this.setElement(name, key, value);
     if (plain !== undefined) this.variables.set(name, plain);

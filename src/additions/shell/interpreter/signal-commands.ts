@@ -1,13 +1,14 @@
 /** The commands `trap`, `wait` and `kill` of the built-in shell. */
 import { exitCodeAfter, signalNamed, signalNames } from './process.ts';
+import { notFoundCode } from './script-file.ts';
 import type { Background } from './shell-state.ts';
 import { breath, type Task } from './tasks.ts';
-import type { Shell } from './tool.ts';
-
-const notFoundCode = 127;
+import { type Shell, UnsupportedError } from './tool.ts';
 
 export function* setTrap({ state, machine, streams }: Shell, args: readonly string[]): Task<number> {
-  const [action = '', ...signals] = args[0] === '--' ? args.slice(1) : args;
+  const words = args[0] === '--' ? args.slice(1) : args;
+  if (/^-[lp]$/.test(words[0] ?? '-p')) throw new UnsupportedError('trap: the traps cannot be listed');
+  const [action = '', ...signals] = words.length === 1 ? ['-', ...words] : words;
   const script = action === '-' ? null : action;
   const handle = (signal: string): 'handled' | null => {
     const trap = state.traps.get(signal);
@@ -15,12 +16,13 @@ export function* setTrap({ state, machine, streams }: Shell, args: readonly stri
     return trap === undefined ? null : 'handled';
   };
   for (const given of signals) {
-    if (state.dialect === 'dash' && /^SIG/i.test(given)) {
+    if (state.isBash && /^(?:DEBUG|RETURN)$/.test(given)) throw new UnsupportedError(`trap: ${given} never fires`);
+    const signal = /^(?:EXIT|0)$/i.test(given) ? 'EXIT' : given === 'ERR' ? given : signalNamed(given);
+    if (signal === null || (state.isDash && /^(?:SIG|ERR)/i.test(given))) {
       yield* streams.stderr.write(`trap: ${given}: bad trap\n`);
       return 1;
     }
-    const signal = /^(?:EXIT|0)$/.test(given) ? 'EXIT' : signalNamed(given);
-    if (signal === null || signal === 'SIGKILL') continue;
+    if (signal === 'SIGKILL') continue;
     if (script === null) state.traps.delete(signal);
     else state.traps.set(signal, script);
     if (signal === 'SIGTERM') machine.onTerminate(script === null ? null : () => void handle(signal));
@@ -30,9 +32,14 @@ export function* setTrap({ state, machine, streams }: Shell, args: readonly stri
 }
 
 /** Waits for the jobs in its arguments, for all background jobs, or for a trapped signal. With `-n`, one is enough. */
-export function* waitFor({ state }: Shell, args: readonly string[]): Task<number> {
+export function* waitFor({ state, streams }: Shell, args: readonly string[]): Task<number> {
   const isForAny = args[0] === '-n';
+  if (isForAny && state.isDash) {
+    yield* streams.stderr.write('wait: Illegal option -n\n');
+    return 2;
+  }
   const pids = args.slice(isForAny ? 1 : 0);
+  if (pids.some((pid) => /^[%-]/.test(pid))) throw new UnsupportedError('wait: it takes only -n and process ids');
   const wanted = state.backgrounds.filter(({ pid }) => pids.length === 0 || pids.includes(String(pid)));
   const isOver = ({ job }: Background): boolean => job.isOver;
   const isDone = (): boolean => wanted.every(isOver) || (isForAny && wanted.some(isOver));
@@ -47,7 +54,7 @@ export function* waitFor({ state }: Shell, args: readonly string[]): Task<number
 }
 
 /** The signal 0 only checks whether a process exists. The process 0 stands for all of them. */
-export function* kill({ machine, streams }: Shell, args: readonly string[]): Task<number> {
+export function* kill({ state, machine, streams }: Shell, args: readonly string[]): Task<number> {
   const [first = '', second = ''] = args;
   if (first === '-l') {
     yield* streams.stdout.write(`${signalNames.join(' ')}\n`);
@@ -56,13 +63,15 @@ export function* kill({ machine, streams }: Shell, args: readonly string[]): Tas
   const isNamed = first === '-s' || first === '-n';
   const given = isNamed ? second : first.startsWith('-') && first !== '--' ? first.slice(1) : 'TERM';
   const signal = signalNamed(given);
-  if (signal === null && given !== '0') {
+  const refusesPrefix = state.isDash || (state.isBash && state.isPosix);
+  if ((signal === null && given !== '0') || (refusesPrefix && /^SIG/i.test(given))) {
     yield* streams.stderr.write(`kill: bad signal name '${given}'\n`);
-    return 1;
+    return state.isDash ? 2 : 1;
   }
   const { processes } = machine.tasks;
   let code = 0;
   for (const pid of args.slice(isNamed ? 2 : first.startsWith('-') ? 1 : 0)) {
+    if (/^(?:%|-\d)/.test(pid)) throw new UnsupportedError('kill: jobs and process groups cannot be named');
     const one = processes.get(Number(pid)) ?? (pid === '1' ? machine.programs?.init : undefined);
     const targets = pid === '0' ? [...processes.values()] : one === undefined ? [] : [one];
     if (signal !== null) for (const target of targets) target.signal(signal);

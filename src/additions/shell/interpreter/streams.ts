@@ -23,6 +23,8 @@ export interface Streams {
   readonly stdin: Reader;
   readonly stdout: Writer;
   readonly stderr: Writer;
+  /** The descriptors 3 to 9, which only redirections use. One that leads to a socket can carry no data. */
+  readonly others?: Readonly<Record<number, Reader | Writer | 'socket' | undefined>>;
 }
 
 /** The reader of a pipe has been closed. */

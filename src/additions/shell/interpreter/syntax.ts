@@ -22,14 +22,26 @@ export type WordPart =
       readonly replacement?: Word;
       readonly isQuoted: boolean;
     }
+  /** A form of `${...}` that the shell lacks. It is an error only when it is expanded. */
+  | { readonly type: 'invalid'; readonly isQuoted: boolean }
   | { readonly type: 'command'; readonly script: Script; readonly isQuoted: boolean }
   | { readonly type: 'arithmetic'; readonly expression: Word; readonly isQuoted: boolean };
+
+/** A position in a script file. */
+export interface Place {
+  /** Such as `entry.sh, line 3`. */
+  readonly text: string;
+  readonly hasCrlf: boolean;
+}
+
+/** Finds a place when a message needs it. Returns null for a script that is no file. */
+export type Locate = () => Place | null;
 
 export type Word = readonly WordPart[];
 
 export interface Redirect {
   readonly descriptor: number;
-  readonly operator: '<' | '>' | '>>' | '>&' | '<<';
+  readonly operator: '<' | '>' | '>>' | '>&' | '<&' | '<>' | '<<';
   /** The file or the descriptor. For `<<`, the text itself. */
   readonly target: Word;
 }
@@ -59,6 +71,7 @@ export type Command =
       readonly words: readonly Word[];
       /** The arrays in the arguments of a command such as `declare`. They are set after the command has run. */
       readonly arrays: readonly Assignment[];
+      readonly place: Locate;
       readonly redirects: readonly Redirect[];
     }
   | { readonly type: 'condition'; readonly condition: Condition; readonly redirects: readonly Redirect[] }
@@ -130,5 +143,15 @@ export class ShellSyntaxError extends Error {
     super(`syntax error: ${message}`);
     this.name = 'ShellSyntaxError';
     this.isCutOff = isCutOff;
+  }
+}
+
+/** Ends a shell that is not interactive. Without a code, it exits with 1 if it is bash, and otherwise with 2. */
+export class FatalError extends Error {
+  readonly exitCode: number | undefined;
+
+  constructor(message: string, exitCode?: number) {
+    super(message);
+    this.exitCode = exitCode;
   }
 }

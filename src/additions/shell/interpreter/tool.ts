@@ -53,10 +53,14 @@ export interface Programs {
   readonly dialect: Dialect;
   /** The first process of the container, for a shell that is not a part of its command. */
   readonly init: Pick<Process, 'signal'> | undefined;
-  /** Finds a program of the image, which takes precedence over a tool. */
-  find(name: string, files: Files, path: string): Tool | undefined;
-  /** Reports a command that does not exist, and returns the exit code. */
-  missing(name: string, stderr: Writer, files: Files): Task<number>;
+  /** Finds a program of the image, which takes precedence over a tool. Returns null if the image lacks that tool. */
+  find(name: string, files: Files, path: string): Tool | null | undefined;
+  /** In a dry run, what is not supported counts as successful, so that a script gets to all its commands. */
+  readonly isDryRun: boolean;
+  /** Says that a command is not known, and what to do. */
+  missing(name: string, files: Files): string;
+  /** Returns whether a RUN of the Dockerfile removes the carriage returns from a file. */
+  isConverted(path: string, files: Files): boolean;
 }
 
 /** Where a command runs that a tool has called. */
@@ -72,6 +76,8 @@ export interface ToolCall extends Streams {
   readonly env: Readonly<Record<string, string>>;
   /** Relative paths begin at the current folder of the shell. */
   readonly files: Files;
+  /** That of the shell which has started the command. */
+  readonly dialect: Dialect;
   readonly machine: Machine;
   readonly ownProcess: Process;
   /** Its memory account, which is closed when it ends. */
@@ -83,6 +89,8 @@ export interface ToolCall extends Streams {
     env?: Readonly<Record<string, string | null>>,
     placement?: Placement,
   ): Task<number>;
+  /** Reports an error without ending the command. An UnsupportedError becomes an obstacle. */
+  report(error: Error): Task<void>;
   /** Creates a shell that is independent of the one that has called the tool. */
   newShell(state: ShellState, streams: Streams): Shell;
 }
@@ -93,12 +101,16 @@ export interface Shell {
   readonly machine: Machine;
   readonly streams: Streams;
   run(script: Script): Task<number>;
-  /** Parses and runs a script. Returns its exit code. With `execsLast`, its last command replaces the shell. */
-  runText(text: string, execsLast?: boolean): Task<number>;
+  /** Runs a script up to its first syntax error, and throws that. With `execsLast`, its last command replaces the shell. */
+  runText(text: string, options?: { readonly file?: string; readonly execsLast?: boolean }): Task<number>;
+  /** Runs `work` as all that this shell does, and then its trap for EXIT. Returns the shell's exit code. */
+  runToExit(work: Task<number>): Task<number>;
   /** Runs a command in place of this shell. Without one, the redirections of the current command stay. */
   exec(argv: readonly string[]): Task<number>;
   /** Runs a command: a function of the script, a command of the shell, or a tool. */
   runArgv(argv: readonly string[]): Task<number>;
+  /** Does the same, but skips the functions. */
+  runWithoutFunctions(argv: readonly string[]): Task<number>;
   /** Returns the exit code for an exception. Throws it again if it does not belong to this shell. */
   left(error: unknown): Task<number>;
   /** Runs `work` with its own memory account. */
@@ -124,7 +136,17 @@ export class Leave extends Error {
 export class UsageError extends Error {}
 
 /** The arguments may be valid, but the built-in tool does not support them. */
-export class UnsupportedError extends UsageError {}
+export class UnsupportedError extends UsageError {
+  /** True if the message says what to do. */
+  readonly hasRemedy: boolean;
+  readonly exitCode: number | undefined;
+
+  constructor(message: string, options: { readonly hasRemedy?: boolean; readonly exitCode?: number } = {}) {
+    super(message);
+    this.hasRemedy = options.hasRemedy === true;
+    this.exitCode = options.exitCode;
+  }
+}
 
 /** Ctrl-C was typed, which ends the running command. */
 export class Interrupted extends Error {
@@ -212,7 +234,7 @@ export function* eachOperand(
     try {
       yield* use(operand);
     } catch (error) {
-      if (passesThrough(error)) throw error;
+      if (passesThrough(error) || error instanceof UnsupportedError) throw error;
       yield* call.stderr.write(`${call.name}: ${(error as Error).message}\n`);
       code = 1;
     }

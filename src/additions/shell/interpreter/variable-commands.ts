@@ -6,6 +6,7 @@ import { fieldSeparator } from './fields.ts';
 import { optionTable, readOptions } from './options.ts';
 import type { ShellState } from './shell-state.ts';
 import { readLine, readText } from './streams.ts';
+import { FatalError } from './syntax.ts';
 import { ended, type Task } from './tasks.ts';
 import { type Shell, UnsupportedError } from './tool.ts';
 
@@ -15,41 +16,76 @@ const namePattern = /^([A-Za-z_]\w*)(\+?=(.*))?$/s;
 function assign(state: ShellState, args: readonly string[], begin: (name: string, hasValue: boolean) => void): number {
   for (const arg of args) {
     const [, name, given, value = ''] = namePattern.exec(arg) ?? [];
-    if (name === undefined) return 1;
+    // The word can have the value of a Secret.
+    if (name === undefined) throw new (state.isBash ? Error : FatalError)('bad variable name');
     begin(name, given !== undefined);
     if (given !== undefined) state.set(name, given.startsWith('+') ? (state.get(name) ?? '') + value : value);
   }
   return 0;
 }
 
-const withoutFlags = (args: readonly string[]): readonly string[] => args.filter((arg) => !/^[-+][a-zA-Z]+$/.test(arg));
+const withoutFlags = (args: readonly string[]): readonly string[] => args.filter((arg) => !/^(?:[-+][a-zA-Z]+|--)$/.test(arg));
 
-export function exportVariables({ state }: Shell, args: readonly string[]): Task<number> {
-  return ended(assign(state, withoutFlags(args), (name) => state.exported.add(name)));
+/** Returns the letters of the options. `modelled` has those that are implemented, and `ofDash` those that dash has. */
+function flagsOf({ isDash }: ShellState, name: string, args: readonly string[], modelled: string, ofDash = ''): string {
+  const words = args.filter((arg) => /^[-+][a-zA-Z]+$/.test(arg));
+  const flags = words.map((word) => word.replace(/^-/, '')).join('');
+  for (const flag of flags) {
+    if (isDash && !ofDash.includes(flag)) throw new FatalError(`${name}: Illegal option -${flag}`);
+    if (!modelled.includes(flag)) throw new UnsupportedError(`${name}: unrecognized option: ${flag === '+' ? '' : '-'}${flag}`);
+  }
+  return flags;
+}
+
+export function* exportVariables({ state, streams }: Shell, args: readonly string[]): Task<number> {
+  const isRemoval = flagsOf(state, 'export', args, 'np', 'p').includes('n');
+  const names = withoutFlags(args);
+  if (names.length === 0)
+    for (const [name, value] of Object.entries(state.environment()).toSorted())
+      yield* streams.stdout.write(`export ${name}='${value.replaceAll("'", `'"'"'`)}'\n`);
+  return assign(state, names, (name) => (isRemoval ? state.exported.delete(name) : state.exported.add(name)));
 }
 
 export function setReadonly({ state }: Shell, args: readonly string[]): Task<number> {
-  return ended(assign(state, withoutFlags(args), () => {}));
+  flagsOf(state, 'readonly', args, 'a', 'p');
+  const names: string[] = [];
+  const code = assign(state, withoutFlags(args), (name) => names.push(name));
+  for (const name of names) state.readonlyNames.add(name);
+  return ended(code);
 }
 
-/** The command `local`, and `declare` of bash, which also makes variables local in functions. */
+/** Only that of bash has options. */
+export function local(shell: Shell, args: readonly string[]): Task<number> {
+  const { isBash, isInFunction } = shell.state;
+  if (!isInFunction) throw new (isBash ? Error : FatalError)('local: not in a function');
+  if (!isBash && withoutFlags(args).length < args.length) throw new FatalError('local: bad variable name');
+  return declare(shell, args);
+}
+
+/** The command `declare` of bash, which makes variables local in functions. */
 export function declare({ state }: Shell, args: readonly string[]): Task<number> {
-  const flags = args.filter((arg) => /^-[a-zA-Z]+$/.test(arg)).join('');
+  const flags = flagsOf(state, 'declare', args, 'aAgrx');
+  const names: string[] = [];
   const begin = (name: string, hasValue: boolean): void => {
-    state.shadow(name);
+    names.push(name);
+    if (!flags.includes('g')) state.shadow(name);
     if (/[aA]/.test(flags)) state.declareArray(name, flags.includes('A'));
     // In sh, a variable keeps its value when it becomes local.
-    else if (state.isBash && !hasValue && !flags.includes('x')) state.unset(name);
+    else if (state.isBash && state.isInFunction && !hasValue && !flags.includes('x')) state.unset(name);
     if (flags.includes('x')) state.exported.add(name);
   };
-  return ended(assign(state, withoutFlags(args), begin));
+  const code = assign(state, withoutFlags(args), begin);
+  if (flags.includes('r') && !/[aA]/.test(flags)) for (const name of names) state.readonlyNames.add(name);
+  return ended(code);
 }
 
 export function unset({ state }: Shell, args: readonly string[]): Task<number> {
-  const isOfFunctions = args.includes('-f');
+  const isOfFunctions = flagsOf(state, 'unset', args, 'fv', 'fv').includes('f');
   for (const name of withoutFlags(args)) {
-    if (!isOfFunctions) state.unset(name);
-    state.functions.delete(name);
+    if (isOfFunctions || (state.isBash && state.keysOf(name).length === 0)) state.functions.delete(name);
+    if (isOfFunctions) continue;
+    state.unset(name);
+    state.exported.delete(name);
   }
   return ended(0);
 }
@@ -73,6 +109,11 @@ const lineOptions = optionTable('r s e a= p= t= i= d= n= N= u=');
 export function* readVariables(shell: Shell, args: readonly string[]): Task<number> {
   const { state, streams } = shell;
   const options = readOptions(args, lineOptions, true);
+  const illegal = options.given.find(([name]) => name !== 'r' && name !== 'p')?.[0];
+  if (state.isDash && (illegal !== undefined || options.operands.length === 0)) {
+    yield* streams.stderr.write(`read: ${illegal === undefined ? 'arg count' : `Illegal option -${illegal}`}\n`);
+    return 2;
+  }
   if (options.has('d', 'n', 'N', 'u')) throw new UnsupportedError('read: it reads whole lines of its input only');
   const read = yield* shell.holding((memory) => readLine(streams.stdin, memory));
   const line = options.has('r') ? (read ?? '') : (read ?? '').replaceAll(/\\(.)/g, '$1');

@@ -2,13 +2,18 @@
  * Parses the words of a script for the built-in shell. A word is one argument before expansion. It consists of text,
  * quotes, variables and command substitutions, for example `"$HOME"/$(date).log`.
  */
-import { type Script, ShellSyntaxError, type Word, type WordPart } from './syntax.ts';
+import { type Locate, type Script, ShellSyntaxError, type Word, type WordPart } from './syntax.ts';
+
+/** Which shell a script is for. BusyBox, which is neither of these, has some of the extensions of bash. */
+export interface Grammar {
+  readonly isBash: boolean;
+  readonly isDash: boolean;
+}
 
 /** A position in the text of a script. All parsers of the text share it. */
-export interface Cursor {
+export interface Cursor extends Grammar {
   readonly text: string;
-  /** True if the extensions of bash are enabled. */
-  readonly isBash: boolean;
+  readonly placeOf: (at: number) => Locate;
   at: number;
   /** The text ended before a here-document did. */
   isCutOff?: boolean;
@@ -21,6 +26,11 @@ const metacharacters = new Set([' ', '\t', '\n', ';', '&', '|', '<', '>', '(', '
 const nameStart = /[A-Za-z_]/;
 const nameRest = /[A-Za-z0-9_]/;
 const specialNames = new Set(['?', '$', '#', '@', '*', '!', '-', '0', '1', '2', '3', '4', '5', '6', '7', '8', '9']);
+
+/** Returns a cursor for a text that was taken from the script, such as that of a here-document. */
+export function innerCursor({ isBash, isDash, placeOf, at }: Cursor, text: string): Cursor {
+  return { text, isBash, isDash, at: 0, placeOf: () => placeOf(at) };
+}
 
 export function isMetacharacter(character: string): boolean {
   return metacharacters.has(character);
@@ -71,9 +81,10 @@ export function readExpression(cursor: Cursor, readScript: ReadScript): Word {
 }
 
 /** Parses up to one of these characters, which is not consumed. */
-function readUntil(cursor: Cursor, ends: string, readScript: ReadScript): Word {
+function readUntil(cursor: Cursor, ends: string, readScript: ReadScript, isQuoted = false): Word {
   const parts: WordPart[] = [];
-  while (!ends.includes(cursor.text.charAt(cursor.at))) readPart(cursor, parts, readScript, false);
+  for (let next = cursor.text.charAt(cursor.at); !ends.includes(next); next = cursor.text.charAt(cursor.at))
+    readPart(cursor, parts, readScript, isQuoted && next !== '"' && !cursor.text.startsWith('\\}', cursor.at));
   if (cursor.at >= cursor.text.length) throw new ShellSyntaxError('bad substitution');
   return parts;
 }
@@ -121,7 +132,7 @@ function readBackQuotes(cursor: Cursor, parts: WordPart[], readScript: ReadScrip
     const character = cursor.text.charAt(at);
     if (character === '`') {
       cursor.at = at + 1;
-      parts.push({ type: 'command', script: readScript({ text: inner, isBash: cursor.isBash, at: 0 }), isQuoted });
+      parts.push({ type: 'command', script: readScript(innerCursor(cursor, inner)), isQuoted });
       return;
     }
     const next = cursor.text.charAt(at + 1);
@@ -145,7 +156,8 @@ function readDollar(cursor: Cursor, parts: WordPart[], readScript: ReadScript, i
     if (cursor.text.charAt(cursor.at) !== ')') throw new ShellSyntaxError('expected ")"');
     cursor.at += 1;
     parts.push({ type: 'command', script, isQuoted });
-  } else if (next === "'" && !isQuoted) readEscapedQuotes(cursor, parts);
+  } else if (next === "'" && !isQuoted && !cursor.isDash) readEscapedQuotes(cursor, parts);
+  else if (next === '"' && !isQuoted && cursor.isBash) cursor.at += 1;
   else if (next === '{') readBraces(cursor, parts, readScript, isQuoted);
   else if (specialNames.has(next)) {
     cursor.at += 2;
@@ -189,8 +201,9 @@ function readName(cursor: Cursor): string {
   return cursor.text.slice(start, cursor.at);
 }
 
-const operators = [':-', ':=', ':+', ':?', ':', '-', '=', '+', '?', '##', '#', '%%', '%', '//', '/#', '/%', '/'];
-const operatorsOfBash = ['^^', '^', ',,', ','];
+const operatorsOfDash = [':-', ':=', ':+', ':?', '-', '=', '+', '?', '##', '#', '%%', '%'];
+const operatorsOfBusyBox = [...operatorsOfDash, ':', '//', '/#', '/%', '/'];
+const operatorsOfBash = [...operatorsOfBusyBox, '^^', '^', ',,', ','];
 
 /** Parses `${NAME}`, `${#NAME}`, `${NAME:-word}` and similar forms. */
 function readBraces(cursor: Cursor, parts: WordPart[], readScript: ReadScript, isQuoted: boolean): void {
@@ -206,13 +219,16 @@ function readBraces(cursor: Cursor, parts: WordPart[], readScript: ReadScript, i
   }
   if (name === '') throw new ShellSyntaxError('bad substitution');
   const index = cursor.isBash && cursor.text.charAt(cursor.at) === '[' ? readIndex(cursor, readScript) : null;
-  const known = cursor.isBash ? [...operators, ...operatorsOfBash] : operators;
+  const known = cursor.isBash ? operatorsOfBash : cursor.isDash ? operatorsOfDash : operatorsOfBusyBox;
   const operator = isLength ? 'length' : (known.find((each) => cursor.text.startsWith(each, cursor.at)) ?? '');
   if (!isLength) cursor.at += operator.length;
-  if (operator === '' && cursor.text.charAt(cursor.at) !== '}') throw new ShellSyntaxError('bad substitution');
-  const word = readUntil(cursor, operator.startsWith('/') ? '/}' : '}', readScript);
+  const isInvalid = (operator === '' || isLength) && cursor.text.charAt(cursor.at) !== '}';
+  // Single quotes are ordinary characters in the default value of a quoted variable, but not in a pattern.
+  const isInQuotes = isQuoted && /^:?[-=+?]$/.test(operator);
+  const word = readUntil(cursor, operator.startsWith('/') ? '/}' : '}', readScript, isInQuotes);
   const replacement = cursor.text.charAt(cursor.at) === '/' ? readReplacement(cursor, readScript) : null;
   cursor.at += 1;
+  if (isInvalid) return void parts.push({ type: 'invalid', isQuoted });
   parts.push({
     type: 'variable',
     name,
@@ -241,11 +257,11 @@ export function readIndex(cursor: Cursor, readScript: ReadScript): Word | '@' | 
 
 /** Parses `((...))`. */
 export function readSum(cursor: Cursor, readScript: ReadScript): Word {
-  const { text, isBash } = cursor;
+  const { text } = cursor;
   const start = cursor.at + 2;
   const end = endOfArithmetic(text, start);
   cursor.at = end + 2;
-  return readQuoted({ text: text.slice(start, end), isBash, at: 0 }, null, readScript);
+  return readQuoted(innerCursor(cursor, text.slice(start, end)), null, readScript);
 }
 
 function endOfArithmetic(text: string, from: number): number {

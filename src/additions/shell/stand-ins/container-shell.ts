@@ -47,7 +47,7 @@ export class ContainerShell extends ShellMachine {
     const { env, files, container } = this.#host;
     const state = Object.assign(new ShellState(env, files, 'sh', []), { ownProcess: this.#first });
     const shell = new Interpreter(state, this, this.#streams);
-    return drive(this, this.#first.run(shell.runAlone(container.args)), container.stdin.hold, pause);
+    return drive(this, this.#first.run(shell.runFirst(container.args)), container.stdin.hold, pause);
   }
 
   /** Signals the first process. This does not run any shell task, so the caller must wake them with `bell.ring()`. */

@@ -2,7 +2,7 @@
  * Adds to a verdict how its run differed from a real one. A leak is a use of the real world by simulated code, such as
  * a real timer or socket, or of something that the simulation lacks. Each difference makes the outcome `unknown`. A
  * test can accept it by name, unless it is an `escape` (code that faults cannot reach) or a `halt` (a server that
- * cannot run).
+ * cannot run). An `obstacle` that is not accepted also replaces the violations, because it may have caused them.
  */
 import type { Leak } from '../../../runtime/ports/actor-scopes.ts';
 import { acceptable, type Doubt } from './evidence/rule.ts';
@@ -29,6 +29,11 @@ export function withLeaks(verdict: StressVerdict, leaks: readonly Leak[], accept
   const escape = leaks.find(({ type }) => type === 'escape');
   if (escape !== undefined)
     return extended(verdict, [unknownFinding('simulation', escapeClaim, escape.text)], [escape.text]);
+  const obstacles = leaks.filter(({ type, name }) => type === 'obstacle' && accepted?.includes(name) !== true);
+  if (obstacles.length > 0 && verdict.outcome === 'violated') {
+    const reasons = obstacles.map(({ name, text }) => ({ name, reason: text }));
+    return verdictOf({ ...verdict, findings: acceptable({ about: 'pods', claim: startClaim }, reasons) });
+  }
   // The list of obstacles can have the same text.
   const unlisted = leaks.filter(({ text }) => !(hasHalted(verdict) && verdict.text.includes(text)));
   return withDifferences(

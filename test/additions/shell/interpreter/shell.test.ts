@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { calculate } from '../../../../src/additions/shell/interpreter/arithmetic.ts';
-import { parseScript } from '../../../../src/additions/shell/interpreter/parser.ts';
+import { parseScript } from '../../../../src/additions/shell/interpreter/parse-script.ts';
 import { escapedPattern, matchesPattern, trimmed } from '../../../../src/additions/shell/interpreter/pattern.ts';
 import type { Command, Word } from '../../../../src/additions/shell/interpreter/syntax.ts';
 

@@ -62,7 +62,8 @@ export function findTool(machine: Pick<Machine, 'tool'>, name: string): Tool | u
 
 /** Finds a program of the image, or a tool. `folders` is the value of PATH. */
 export function findCommand(machine: Machine, name: string, files: Files, folders = ''): Tool | undefined {
-  return machine.programs?.find(name, files, folders) ?? findTool(machine, name);
+  const own = machine.programs?.find(name, files, folders);
+  return own === null ? undefined : (own ?? findTool(machine, name));
 }
 
 function* which({ args, stdout, machine, files, env }: ToolCall): Task<number> {

@@ -50,8 +50,8 @@ const envOptions = optionTable('i,ignore-environment u,unset= 0,null C,chdir= S,
 
 function* env(call: ToolCall): Task<number> {
   const options = readOptions(call.args, envOptions, true);
-  const words = [...(options.value('S')?.split(/\s+/) ?? []), ...options.operands];
-  const end = words.findIndex((word) => !/^\w+=/.test(word));
+  const words = [...(options.value('S')?.match(/\S+/g) ?? []), ...options.operands];
+  const end = words.findIndex((word) => !/^[^=]+=/.test(word));
   const extra = Object.fromEntries(
     words.slice(0, end < 0 ? words.length : end).map((word) => word.split(/=(.*)/s).slice(0, 2) as [string, string]),
   );
@@ -125,7 +125,7 @@ function itemsOf(text: string, isByLine: boolean): readonly string[] {
       .split('\n')
       .map((line) => line.trimStart())
       .filter((line) => line !== '');
-  const words = text.match(/(?:"[^"]*"|'[^']*'|\\[\s\S]|[^\s"'\\])+/g) ?? [];
+  const words = text.match(/(?:"[^"]*"|'[^']*'|\\[\s\S]|[^ \t\n"'\\])+/g) ?? [];
   return words.map((word) =>
     word.replaceAll(
       /"([^"]*)"|'([^']*)'|\\([\s\S])/g,

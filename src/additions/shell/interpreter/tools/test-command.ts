@@ -83,6 +83,7 @@ class Judge {
   #primary(): boolean {
     const [first = '', second = '', third] = this.#words;
     const compare = Object.hasOwn(comparisons, second) ? comparisons[second] : undefined;
+    if (second === '==' && /dash/i.test(this.#call.dialect)) throw new UsageError(`${first}: unexpected operator`);
     if (third !== undefined && (compare !== undefined || fileComparisons.has(second))) {
       this.#words.splice(0, 3);
       return compare === undefined ? this.#compareFiles(first, second, third) : compare(first, third);

@@ -46,11 +46,13 @@ function* pass({ stdout }: ToolCall, reader: Reader): Task<void> {
   for (let bytes = yield* reader.read(); bytes !== null; bytes = yield* reader.read()) yield* stdout.write(bytes);
 }
 
-function* echo({ args, stdout }: ToolCall): Task<number> {
+/** That of dash has only the option -n, and always decodes escape sequences. */
+function* echo({ name, args, stdout, dialect }: ToolCall): Task<number> {
+  const isOfDash = name === 'echo' && (dialect === 'dash' || dialect === 'newDash');
   let words = args;
   let ends = true;
-  let escapes = false;
-  while (/^-[neE]+$/.test(words[0] ?? '')) {
+  let escapes = isOfDash;
+  while (isOfDash ? ends && words[0] === '-n' : /^-[neE]+$/.test(words[0] ?? '')) {
     if (words[0]?.includes('n')) ends = false;
     if (words[0]?.includes('e')) escapes = true;
     words = words.slice(1);
