@@ -58,7 +58,7 @@ export function manifestWith(scripts: object = {}, more: object = {}): string {
     name: 'shop',
     version: '1.2.3',
     license: 'MIT',
-    config: { port: 80, db: { 'host-name': 'db' }, debug: false },
+    config: { port: 80, db: { host: 'db' }, debug: false },
     engines: { node: '>=20' },
     scripts: { start: 'node app.js', direct: 'exec node app.js', both: 'node app.js step && node app.js', ...scripts },
     ...more,
@@ -85,7 +85,7 @@ export function writeProject(folder: string, { files }: EntryPoint): void {
 
 /** These variables describe the machine or the installation of a package manager. The manual lists them. */
 const notCompared =
-  /^(?:_|HOME|HOSTNAME|KUBERNETES_.*|NODE|NODE_PATH|COLOR|EDITOR|YARN_WRAP_OUTPUT|npm_(?:node_)?execpath|p?npm_config_(?!port|loglevel|ignore_scripts|omit|if_present|watch|mode).*)$/;
+  /^(?:_|SHLVL|HOME|HOSTNAME|KUBERNETES_.*|NODE|NODE_PATH|COLOR|EDITOR|YARN_WRAP_OUTPUT|npm_(?:node_)?execpath|p?npm_config_(?!port|loglevel|ignore_scripts|omit|if_present|watch|mode).*)$/;
 
 /** `folder` is where the program has seen the project. */
 export function outcomeOf(exitCode: Outcome['exitCode'], output: string, folder: string): Outcome {

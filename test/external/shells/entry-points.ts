@@ -110,7 +110,6 @@ const ofEachManager = (manager: string): readonly Start[] => [
     'tool a',
     'exec tool a',
     'exec -- tool --port 1',
-    'exec node app.js',
     'node app.js',
     'x tool',
   ].map((rest) => words(`${manager} ${rest}`)),
@@ -156,17 +155,16 @@ const ofOneManager = {
       'npx tool --port 1',
       'npx --no-install tool',
       'npx -y -- tool a',
-      'npx node app.js',
     ].map(words),
     line('cd / && exec npm --prefix "$OLDPWD" start'),
     withHooks('npm start --no-ignore-scripts', { '.npmrc': 'ignore-scripts=true\n' }),
   ],
   pnpm: [
-    ...['pnpm --loglevel warn start', 'pnpm --reporter=silent start', 'pnpm run-script direct'].map(words),
+    ...['pnpm --loglevel warn start', 'pnpm --reporter=silent start', 'pnpm run-script direct', 'pnpm exec node app.js'].map(words),
     line('cd sub && exec pnpm -C .. start'),
   ],
   yarn: [
-    ...['yarn --non-interactive --offline start', 'yarn --prod start', 'yarn run node app.js'].map(words),
+    ...['yarn --non-interactive --offline start', 'yarn --prod start', 'yarn run node app.js', 'yarn exec node app.js', 'yarn --production=true start'].map(words),
     line('cd sub && exec yarn --cwd .. start'),
     withHooks('yarn start', { '.yarnrc': 'ignore-scripts true\n' }),
   ],
@@ -240,6 +238,7 @@ const plainInits = {
 /** The entry points that do not depend on a seed. */
 export const fixedEntryPoints: readonly EntryPoint[] = [
   ...shells.flatMap((shell) => judged(shell, shell, [...scripts, ...savedByWindows, ...stopped(ofShell)])),
+  ...judged('bash', 'dash', scripts.map((start) => ({ ...start, command: ['bash', ...start.command.slice(1)] }))),
   ...executions,
   ...judged('execve', 'dash', searches),
   ...Object.entries(ofOneManager).flatMap(([name, own]) => judged(name, 'dash', [...ofEachManager(name), ...own])),

@@ -2,7 +2,7 @@
  * Lists the commands of a RUN instruction with their arguments, as far as the Dockerfile alone decides these. Nothing
  * is executed.
  */
-import { parseScript } from '../../shell/interpreter/parser.ts';
+import { bashGrammar, parseScript } from '../../shell/interpreter/parse-script.ts';
 import { baseName } from '../../shell/interpreter/paths.ts';
 import { type Command, type Script, ShellSyntaxError, type Word } from '../../shell/interpreter/syntax.ts';
 
@@ -31,7 +31,7 @@ export function commandsOf(argv: readonly KnownWord[], variables: Variables): re
   const isShell = /^(?:ba|a|da)?sh$/.test(baseName(name ?? '')) && /^-[a-z]*c$/.test(args.at(-2) ?? '');
   if (!isShell || typeof text !== 'string') return [{ ...bare, words: argv }];
   try {
-    return inSubshell(inScript(parseScript(text, true), variables));
+    return inSubshell(inScript(parseScript(text, bashGrammar), variables));
   } catch (error) {
     if (error instanceof ShellSyntaxError) return [unreadable];
     throw error;

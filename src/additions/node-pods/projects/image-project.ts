@@ -3,6 +3,8 @@
  * option `images` names a module, a folder or a Dockerfile on this machine for it, and its project is the folder with
  * that code. The runtimes on threads and in simulation both use this file.
  */
+import { exportedByShell } from '../../shell/interpreter/sh.ts';
+import { asShellPath } from '../../../platform/nodejs/project-paths.ts';
 import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -60,7 +62,10 @@ export function planContainer({ project, config }: OpenProject, spec: ContainerC
     view.main === null || spec.image === null
       ? planCommand(argv, view, folders)
       : planMappedLaunch(spec, view.main, view, folders);
-  return { launch, env, stopSignal: signalNamed(config?.stopSignal ?? '') ?? 'SIGTERM' };
+  const isAfterShell = launch.type !== 'refused' && launch.isAfterShell === true;
+  const folder = asShellPath(project.place.workingDirectory);
+  const passed = isAfterShell ? exportedByShell(env, project.dialect ?? 'dash', folder) : env;
+  return { launch, env: passed, stopSignal: signalNamed(config?.stopSignal ?? '') ?? 'SIGTERM' };
 }
 
 /** Throws an error with a message for users. */

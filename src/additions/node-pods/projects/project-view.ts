@@ -66,7 +66,7 @@ export function viewOf(project: ContainerProject, directory: string, read: ReadF
       return isOfProject ? 'project' : 'volume';
     },
     binNamed: (name) => binNamed(name, inProject(dirname(pathOf('package.json'))), main),
-    firstLineOf: (file) => (read(file) ?? readIfFile(file))?.split('\n', 1)[0] ?? '',
+    firstLineOf: (file) => byteOrderMarkOf(file) + ((read(file) ?? readIfFile(file))?.split('\n', 1)[0] ?? '').replace(/^\uFEFF/, ''),
     imageFileOf: (file) => imageFileOf(place, pathOf(file)),
     mayInstall(program) {
       const words = place.facts?.programs ?? null;
@@ -86,7 +86,7 @@ function imageFileOf(place: ProjectPlace, path: string): ReturnType<ProjectView[
   const [mode = null, ...others] = new Set(entries.map((each) => each.mode));
   return {
     mode: isKnown && others.length === 0 ? mode : null,
-    mayBeEdited: !isKnown || entries.some((each) => each.editedAt !== undefined || each.hasNewLineEnds === true),
+    isConverted: entries.some((each) => each.hasNewLineEnds === true),
   };
 }
 
@@ -109,6 +109,12 @@ export function machinePathsOf(
     if (volume !== undefined) return volume.source + path.slice(volume.at.length);
     return isOmitted(path, place) ? '' : path;
   };
+}
+
+/** A `ReadFile` may drop it. */
+function byteOrderMarkOf(path: string): string {
+  const isThere = existsSync(path) && statSync(path).isFile();
+  return isThere && readFileSync(path, 'utf8').startsWith('\uFEFF') ? '\uFEFF' : '';
 }
 
 export function readIfFile(path: string): string | null {

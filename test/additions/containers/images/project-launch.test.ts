@@ -17,7 +17,7 @@ const view: ProjectView = {
   main: '/p/main.js',
   unbuilt: [],
   lacks: [],
-  imageFileOf: () => ({ mode: null, mayBeEdited: true }),
+  imageFileOf: () => ({ mode: null, isConverted: false }),
   mayInstall: () => true,
   hasShell: true,
   readsArguments: () => false,
