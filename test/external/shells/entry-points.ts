@@ -240,6 +240,7 @@ export const fixedEntryPoints: readonly EntryPoint[] = [
   ...shells.flatMap((shell) => judged(shell, shell, [...scripts, ...savedByWindows, ...stopped(ofShell)])),
   ...judged('bash', 'dash', scripts.map((start) => ({ ...start, command: ['bash', ...start.command.slice(1)] }))),
   ...executions,
+  { judge: 'execve', shell: 'dash', ...line('chmod +x entry && exec ./entry'), files: { entry: programs[0] } },
   ...judged('execve', 'dash', searches),
   ...Object.entries(ofOneManager).flatMap(([name, own]) => judged(name, 'dash', [...ofEachManager(name), ...own])),
   ...Object.entries(ofManagers).flatMap(([name, starts]) => [

@@ -26,6 +26,8 @@ const dialects: Rows<Dialect | null> = [
   [/alpine|busybox|wolfi|(?:chainguard|cgr\.dev)|distroless.*debug/, 'busybox'],
   [/distroless|^scratch$/, null],
   [/\bubi\d*\b|centos|fedora|amazonlinux|rocky|almalinux|oraclelinux/, 'bash'],
+  [/bookworm|bullseye|buster|debian:1[0-2]\b/, 'dash'],
+  [/trixie|forky|(?:^|\/)(?:debian|node(?::(?:2[6-9]|[3-9]\d|latest|current|lts|slim)\b.*)?$)/, 'newDash'],
 ];
 
 const lacking: Rows<string> = [
@@ -59,8 +61,9 @@ export function baseImageOf(image: string, path: string): BaseImage {
     rowOf(serviceUsers) ?? (hasNodeUser ? nodeUser : undefined);
   const users = [...systemUsers, ...(service === undefined ? [] : [service])];
   const startsAsService = service?.folder !== undefined || /distroless.*nonroot/.test(image);
+  const startsNode = chainguardNode.test(image) || /distroless\/nodejs/.test(image);
   const config = {
-    entrypoint: [chainguardNode.test(image) || /distroless\/nodejs/.test(image) ? 'node' : 'docker-entrypoint.sh'],
+    entrypoint: startsNode ? ['node'] : hasNodeUser ? ['docker-entrypoint.sh'] : [],
     command: [],
     env: [{ name: 'PATH', value: path }],
     workingDirectory: service?.folder ?? '',
@@ -74,7 +77,7 @@ export function baseImageOf(image: string, path: string): BaseImage {
     isKnown,
     dialect: dialect === undefined ? 'dash' : dialect,
     lacks: rowOf(lacking)?.split(' ') ?? [],
-    accounts: { users, groups: groups.map(({ name, gid }) => ({ name, gid, members: [] })) },
+    accounts: { users, groups: groups.map(({ name, gid }) => ({ name, gid, members: [] })), isComplete: isKnown },
     changes: [...new Set([service?.home, service?.folder])].flatMap((folder) =>
       service && folder ? { type: 'folder', path: folder, owner: service, line: 0 } : [],
     ),

@@ -32,6 +32,8 @@ export class ContainerPrograms implements Programs {
   readonly isDryRun: boolean;
   readonly #host: ProgramsHost;
   readonly #launchers: ReadonlyMap<string, Tool>;
+  /** After a `chmod`, the Dockerfile no longer says which files are executable. */
+  #hasChangedModes = false;
 
   constructor(host: ProgramsHost) {
     const { viewAt } = host;
@@ -45,7 +47,8 @@ export class ContainerPrograms implements Programs {
 
   find(name: string, files: Files, path: string): Tool | null | undefined {
     const { viewAt, serverCommands } = this.#host;
-    const found = viewAt === null ? null : findProgram(name, viewAt(files.folder), path);
+    this.#hasChangedModes ||= baseName(name) === 'chmod';
+    const found = viewAt === null ? null : findProgram(name, this.#withChangedModes(viewAt(files.folder)), path);
     if (found?.type === 'absent') return null;
     // The shell itself decides whether a script in a volume can be executed.
     if (found?.type === 'script' && found.isOfVolume && name.includes('/')) return undefined;
@@ -53,6 +56,10 @@ export class ContainerPrograms implements Programs {
     const own = baseName(name);
     if (!serverCommands.includes(own)) return this.#launchers.get(own);
     return (call) => call.ownProcess.run(runChild(call, this.#host, { type: 'server', name: own }, call.args));
+  }
+
+  #withChangedModes(view: ProjectView): ProjectView {
+    return this.#hasChangedModes ? { ...view, imageFileOf: (file) => ({ ...view.imageFileOf(file), mode: null }) } : view;
   }
 
   missing(name: string, files: Files): string {

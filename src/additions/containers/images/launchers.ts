@@ -9,7 +9,8 @@ import type { Task } from '../../shell/interpreter/tasks.ts';
 import { type Tool, type ToolCall, UsageError } from '../../shell/interpreter/tool.ts';
 import { PackageScripts } from './package-scripts.ts';
 import { afterEntryPoint, findProgram, type launcherNames, type ProjectView } from './project-launch.ts';
-import { exec, type Forward, fails, forwardStops, supervise } from './supervision.ts';
+import { type Forward, fails, forwardStops, supervise } from './supervision.ts';
+import { userSwitches } from './user-switch.ts';
 
 export interface LauncherHost {
   viewAt(folder: string): ProjectView;
@@ -19,7 +20,6 @@ export interface LauncherHost {
 
 export function launchersOf(host: LauncherHost): Readonly<Record<(typeof launcherNames)[number], Tool>> {
   const scripts = new PackageScripts(host.viewAt);
-  const asUser: Tool = (call) => exec(call, call.args.slice(1));
   return {
     node: host.node,
     nodejs: host.node,
@@ -32,8 +32,7 @@ export function launchersOf(host: LauncherHost): Readonly<Record<(typeof launche
     tini,
     'tini-static': tini,
     'dumb-init': (call) => dumbInit(call, host.viewAt(call.files.folder)),
-    gosu: asUser,
-    'su-exec': asUser,
+    ...userSwitches(),
     'docker-entrypoint.sh': (call) => officialEntryPoint(call, host.viewAt(call.files.folder)),
   };
 }

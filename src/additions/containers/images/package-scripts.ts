@@ -78,9 +78,10 @@ function* settingsOf(
   const isYarn = manager === 'yarn';
   const read = (name: string): Task<string> => textIfFile(call, joinPath(folder, name));
   const yarnrc = isYarn ? yield* read('.yarnrc') : '';
-  const ofFiles = [...settingsIn(yield* read('.npmrc'), env), ...settingsIn(yarnrc, env)];
-  const ofVariables = new Map([...settingsOfVariables(env, 'npm_config_'), ...(isYarn ? settingsOfVariables(env, 'yarn_') : [])]);
-  const settings = new Map([...ofFiles, ...ofVariables, ...request.settings]);
+  const ofVariables = settingsOfVariables(env, 'npm_config_');
+  const ofYarn = isYarn ? [['ignore-scripts', 'false'] as const, ...settingsIn(yarnrc, env), ...settingsOfVariables(env, 'yarn_')] : [];
+  const stored = [...settingsIn(yield* read('.npmrc'), env), ...ofVariables, ...ofYarn];
+  const settings = new Map([...stored, ...request.settings]);
   const workspace = manager === 'pnpm' ? yield* read('pnpm-workspace.yaml') : '';
   const [, other = /^--\S+|^env\b/m.exec(yarnrc)?.[0]] =
     /^(enablePrePostScripts|nodeOptions|scriptShell|shellEmulator|verifyDepsBeforeRun):/m.exec(workspace) ?? [];
@@ -91,7 +92,7 @@ function* settingsOf(
   const exported = {
     npm: [...settings].filter(([name]) => request.settings.has(name) || !ofVariables.has(name)),
     pnpm: settings,
-    yarn: [['ignore-scripts', 'false'] as const, ...ofFiles, ...ofVariables],
+    yarn: stored,
   }[manager];
   return { settings, exported: new Map(exported) };
 }
@@ -156,8 +157,9 @@ class PackageRun {
     const name = manager === 'npm' ? request.name.replace(/(?<=.)@[^/]*$/, '') : request.name;
     if (manager === 'pnpm') {
       const own = typeof manifest?.name === 'string' && { PNPM_PACKAGE_NAME: manifest.name };
-      const env = { ...this.#commonVariables(), ...own };
-      const place = request.settings.has('prefix') ? folder : '.';
+      const place = request.settings.has('prefix') ? folder : call.files.folder;
+      // pnpm adds the bins by a relative path, so they are missing in other folders.
+      const env = { ...this.#commonVariables(), ...own, ...(place !== folder && { PATH: call.env['PATH'] ?? '' }) };
       return this.#supervise([name, ...args], { env, folder: place, forward: forwardToBinOfPnpm });
     }
     const event = manager === 'npm' ? 'npx' : verb === 'exec' ? verb : name;

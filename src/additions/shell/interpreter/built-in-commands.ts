@@ -147,7 +147,8 @@ function* changeFolder({ state, streams }: Shell, args: readonly string[]): Task
   return 0;
 }
 
-function* setOptions({ state, streams }: Shell, args: readonly string[]): Task<number> {
+function* setOptions(shell: Shell, args: readonly string[]): Task<number> {
+  const { state, streams } = shell;
   if (args.length === 0) {
     for (const [name, value] of [...state.variables].toSorted()) yield* streams.stdout.write(`${name}='${value}'\n`);
     return 0;
@@ -159,7 +160,9 @@ function* setOptions({ state, streams }: Shell, args: readonly string[]): Task<n
     if (!(error instanceof FatalError)) throw error;
     const message = `set: ${error.message}`;
     const goesOn = !state.isPosix || (state.dialect === 'busybox' && error.message.includes('-o '));
-    throw goesOn ? new Error(message) : new FatalError(message, 2);
+    if (!goesOn) throw new FatalError(message, 2);
+    yield* report(shell, new Error(message));
+    return state.isBash ? 2 : 1;
   }
   if (operands !== null) state.args = operands;
   return 0;

@@ -66,7 +66,7 @@ export class Interpreter implements CompoundShell {
   }
 
   get uid(): number {
-    return this.machine.user.uid;
+    return (this.state.ownProcess.user ?? this.machine.user).uid;
   }
 
   *runText(text: string, { file, execsLast }: Parameters<Shell['runText']>[1] = {}): Task<number> {
@@ -156,7 +156,7 @@ export class Interpreter implements CompoundShell {
   }
 
   subshell(streams: Streams): Interpreter {
-    const state = Object.assign(this.state.copy(), { ownProcess: this.machine.tasks.fork() });
+    const state = Object.assign(this.state.copy(), { ownProcess: this.machine.tasks.fork(this.state.ownProcess) });
     const copy = new Interpreter(state, this.machine, streams, this.#depth + 1);
     copy.#isTested = this.#isTested;
     return copy;
@@ -248,6 +248,7 @@ export class Interpreter implements CompoundShell {
   *runCommand(command: Command): Task<number> {
     switch (command.type) {
       case 'function':
+        if (this.state.isPosix && command.name.includes('-')) throw new ShellSyntaxError('bad function name');
         this.state.functions.set(command.name, command.body);
         return 0;
       case 'simple':
@@ -354,7 +355,7 @@ export class Interpreter implements CompoundShell {
     const env = { ...state.environment(), ...extra };
     const ownProcess = isExec
       ? Object.assign(state.ownProcess, { handler: null, program: 'tool' })
-      : machine.tasks.fork();
+      : machine.tasks.fork(state.ownProcess);
     const run: ToolCall['run'] = (inner, streams, more, placement) =>
       this.#runInner(inner, streams, { ...extra, ...more }, placement);
     const newShell: ToolCall['newShell'] = (own, streams) => new Interpreter(own, machine, streams);
@@ -395,6 +396,7 @@ export class Interpreter implements CompoundShell {
     { ownProcess, folder }: Placement = {},
   ): Task<number> {
     const copy = this.subshell({ stdin: streams.stdin, stdout: streams.stdout, stderr: streams.stderr });
+    if (ownProcess !== undefined) ownProcess.user ??= copy.state.ownProcess.user;
     if (ownProcess !== undefined) copy.state.ownProcess = ownProcess;
     copy.state.functions.clear();
     if (folder !== undefined) copy.state.files = copy.state.files.at(folder);

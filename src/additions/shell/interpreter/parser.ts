@@ -230,7 +230,6 @@ export class Parser {
       /^()([A-Za-z_][\w-]*)[ \t]*\([ \t]*\)/.exec(text) ??
       /^(function)[ \t]+([A-Za-z_][\w-]*)(?:[ \t]*\([ \t]*\))?(?=\s)/.exec(text);
     if (match === null || (this.#cursor.isDash && match[1] !== '')) return null;
-    if (this.#cursor.isDash && match[2]?.includes('-')) throw new ShellSyntaxError('bad function name');
     this.#cursor.at += match[0].length;
     this.#skipLines();
     return {

@@ -63,6 +63,8 @@ export function readQuoted(cursor: Cursor, end: string | null, readScript: ReadS
       cursor.at += 1;
       return parts;
     }
+    // In a here-document, a double quote needs no backslash, so that stays.
+    if (end === null && cursor.text.startsWith('\\"', cursor.at)) addText(parts, '\\', true);
     readPart(cursor, parts, readScript, true);
   }
 }

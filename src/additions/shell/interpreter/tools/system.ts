@@ -93,9 +93,12 @@ function* xargs(call: ToolCall): Task<number> {
   const placeholder = options.value('I') ?? (options.has('i') ? options.value('i') || '{}' : undefined);
   const path = options.value('a');
   const source = path === undefined ? null : openReader(call, path);
-  const text = yield* readText(source ?? call.stdin, call.memory);
+  const read = yield* readText(source ?? call.stdin, call.memory);
   source?.close();
   const delimiter = options.has('0') ? '\0' : options.value('d');
+  // Only BusyBox takes a carriage return for a blank.
+  const isBusyBox = (call.machine.programs?.dialect ?? 'busybox') === 'busybox';
+  const text = isBusyBox && delimiter === undefined ? read.replaceAll('\r\n', '\n') : read;
   const isByLine = placeholder !== undefined || options.has('L');
   const items = delimiter === undefined ? itemsOf(text, isByLine) : itemsBetween(text, unescaped(delimiter));
   const command = options.operands.length === 0 ? ['echo'] : options.operands;
