@@ -1,0 +1,76 @@
+/** What the shell and the launchers do not model is an obstacle, and what the real ones refuse is the user's crash. */
+import { chmodSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { Cluster } from '../../../../src/index.ts';
+import { stress } from '../../../../src/lab.ts';
+import { type Files, temporaryProject } from '../../../platform/io/user-modules/projects.ts';
+import { has } from '../../../support/needs.ts';
+import { deploy, server, service } from './services.ts';
+
+const options = { masters: 1, nodes: 1, runtime: 'worker', simulated: { seed: 1 } } as const;
+
+function project(base: string, instructions: string, files: Files): string {
+  const Dockerfile = `FROM ${base}\nWORKDIR /app\nCOPY . .\n${instructions}`;
+  return temporaryProject({ 'package.json': '{}', 'server.js': server(), Dockerfile, ...files });
+}
+
+/** The lines depend on a file that the script makes, so the dry run does not reach them. */
+function verdictWith(lines: string, accept: readonly string[] = []) {
+  const script = `node server.js &\nsleep 1\nif touch made && [ -f made ]; then\n${lines}\nfi\nwait\n`;
+  const images = { web: project('node:24', 'CMD ["sh", "entry.sh"]', { 'entry.sh': script }) };
+  const workloads = [{ run() {}, rate: 5 }];
+  return stress({ ...options, images, accept, seconds: 3, setup: (cluster) => deploy(cluster, 'web'), workloads });
+}
+
+test.each([
+  ['getopts a name || exit 1', 'getopts is a command of the real shell'],
+  ['sort --bogus made || exit 1', 'sort: unrecognized option: --bogus'],
+  ['npm start --mode fast || exit 1', 'npm: the option --mode is not supported: write it as'],
+  ['python3 job.py || exit 1', '"python3" is no bin of the project'],
+])('a crash after %j is unknown, and names the line', async (line, message) => {
+  const { outcome, text } = await verdictWith(line);
+  expect([outcome, text]).toEqual(['unknown', expect.stringContaining(`entry.sh, line 4: ${message}`)]);
+});
+
+test('a test can accept a command that has no effect here', async () => {
+  const { outcome, text } = await verdictWith('ulimit -n 4096');
+  const [name = ''] = /entry\.sh, line 4: ulimit has no effect.*?directly/.exec(text) ?? [];
+  expect([outcome, (await verdictWith('ulimit -n 4096', [name])).outcome]).toEqual(['unknown', 'ok']);
+});
+
+test('a crash on the syntax of bash is a violation', async () => {
+  expect((await verdictWith('source ./made || exit 1')).outcome).toBe('violated');
+});
+
+const serves = '#!/bin/sh\nset -e\necho started\n';
+const ofWindows = serves.replaceAll('\n', '\r\n');
+const runsEntry = 'ENTRYPOINT ["./entry.sh"]';
+
+test('an image starts only if its Dockerfile gives it what it needs', async () => {
+  const cases: readonly (readonly [base: string, instructions: string, script: string, result: RegExp])[] = [
+    ['node:24', runsEntry, serves, has('fileModes') ? /no execute bit/ : /^started/],
+    ['node:24', `RUN chmod +x entry.sh\n${runsEntry}`, serves, /^started/],
+    ['node:24', `RUN chmod +x entry.sh\n${runsEntry}`, ofWindows, /CRLF line ends/],
+    ['node:24', `RUN dos2unix entry.sh && chmod +x entry.sh\n${runsEntry}`, ofWindows, /^started/],
+    ['node:24', 'CMD ["sh", "entry.sh"]', ofWindows, /^entry.sh, line 2: .*CRLF line ends/],
+    ['node:24-alpine', `RUN chmod +x entry.sh\n${runsEntry}`, serves.replace('sh', 'bash'), /has no "bash"/],
+    ['node:24-alpine', 'CMD command -v curl || echo without', '', /^without/],
+    ['node:24', 'ENTRYPOINT ["tini", "--", "echo", "started"]', '', /has no "tini"/],
+    ['node:24', 'CMD ["pnpm", "start"]', '', /has no "pnpm"/],
+    ['node:24', 'CMD set -o pipefail; echo started', '', /Illegal option -o pipefail \(sh is dash/],
+    ['node:24-trixie', 'CMD set -o pipefail; echo started', '', /^started/],
+  ];
+  const images = Object.fromEntries(
+    cases.map(([base, instructions, script], index) => [`case-${index}`, project(base, instructions, { 'entry.sh': script })]),
+  );
+  for (const folder of Object.values(images)) chmodSync(join(folder, 'entry.sh'), 0o644);
+  await using cluster = await Cluster.start({ ...options, images });
+  cluster.inspection.takeLeaks(() => {});
+  for (const [index, name] of Object.keys(images).entries()) {
+    await cluster.apply(service(name, {}, { restartPolicy: 'Never' }));
+    const { status } = await cluster.waitFor(`pod/${name}`, (pod) => /Succeeded|Failed/.test(pod.status.phase));
+    const text = (await cluster.podLog(`pod/${name}`)) + (status.containerStatuses[0].state.terminated.message ?? '');
+    expect.soft(text, cases[index].slice(0, 2).join(' ')).toMatch(cases[index][3]);
+  }
+});
