@@ -31,7 +31,9 @@ export function outcomeOf({ run }: Case, reader: Reader): unknown {
 }
 
 function textOf(go: string): string {
-  return go.startsWith('`') ? go.slice(1, -1) : JSON.parse(go.replaceAll('\t', '\\t').replaceAll(/\\./g, (sign) => (sign === '\\x' ? '\\u00' : sign)));
+  return go.startsWith('`')
+    ? go.slice(1, -1)
+    : JSON.parse(go.replaceAll('\t', '\\t').replaceAll(/\\./g, (sign) => (sign === '\\x' ? '\\u00' : sign)));
 }
 
 /** `S` in a form stands for a string of Go. */

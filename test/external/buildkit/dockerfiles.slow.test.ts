@@ -35,7 +35,13 @@ function judge(suites: Readonly<Record<string, readonly Case[]>>, counts: Readon
 const { BUILDKIT: buildkit, PATTERNMATCHER: matcher } = process.env;
 
 describe.runIf(buildkit)('BuildKit', () => {
-  judge(buildkit ? dockerfileCases(buildkit) : {}, { files: 37, documents: 35, lists: 16, instructions: 18, variables: 299 });
+  judge(buildkit ? dockerfileCases(buildkit) : {}, {
+    files: 37,
+    documents: 35,
+    lists: 16,
+    instructions: 18,
+    variables: 299,
+  });
 });
 
 describe.runIf(matcher)('patternmatcher', () => {

@@ -69,11 +69,12 @@ const callers: readonly (readonly [judge: string, start: (path: string) => Start
   ['dumb-init', (path) => words(`dumb-init ${path}`)],
 ];
 const executions = programs.flatMap((text, index) =>
-  (/^(?:#!\/bin\/sh\n|#!\/usr\/bin\/env node\n|req)/.test(text) ? ['entry.run', 'entry'] : ['entry.run']).flatMap((name) =>
-    callers.map(([judge, start], at): EntryPoint => {
-      const shell = (index + at) % 3 === 0 ? 'busybox' : 'dash';
-      return { judge, shell, ...start(`./${name}`), files: { [name]: text } };
-    }),
+  (/^(?:#!\/bin\/sh\n|#!\/usr\/bin\/env node\n|req)/.test(text) ? ['entry.run', 'entry'] : ['entry.run']).flatMap(
+    (name) =>
+      callers.map(([judge, start], at): EntryPoint => {
+        const shell = (index + at) % 3 === 0 ? 'busybox' : 'dash';
+        return { judge, shell, ...start(`./${name}`), files: { [name]: text } };
+      }),
   ),
 );
 
@@ -160,11 +161,22 @@ const ofOneManager = {
     withHooks('npm start --no-ignore-scripts', { '.npmrc': 'ignore-scripts=true\n' }),
   ],
   pnpm: [
-    ...['pnpm --loglevel warn start', 'pnpm --reporter=silent start', 'pnpm run-script direct', 'pnpm exec node app.js'].map(words),
+    ...[
+      'pnpm --loglevel warn start',
+      'pnpm --reporter=silent start',
+      'pnpm run-script direct',
+      'pnpm exec node app.js',
+    ].map(words),
     line('cd sub && exec pnpm -C .. start'),
   ],
   yarn: [
-    ...['yarn --non-interactive --offline start', 'yarn --prod start', 'yarn run node app.js', 'yarn exec node app.js', 'yarn --production=true start'].map(words),
+    ...[
+      'yarn --non-interactive --offline start',
+      'yarn --prod start',
+      'yarn run node app.js',
+      'yarn exec node app.js',
+      'yarn --production=true start',
+    ].map(words),
     line('cd sub && exec yarn --cwd .. start'),
     withHooks('yarn start', { '.yarnrc': 'ignore-scripts true\n' }),
   ],
@@ -202,7 +214,15 @@ const ofManagers = {
 };
 const inits = {
   tini: ['--', '-g --', '-sg --', '-s -v -g --', '-p SIGTERM --', '-e 143 --', '-e 7 -e 3 --', '-w --'],
-  'dumb-init': ['--', '-c', '-v --single-child --', '--rewrite 15:2 --', '-r 15:3 -r 2:15', '-cr15:0', '--rewrite=15:1'],
+  'dumb-init': [
+    '--',
+    '-c',
+    '-v --single-child --',
+    '--rewrite 15:2 --',
+    '-r 15:3 -r 2:15',
+    '-cr15:0',
+    '--rewrite=15:1',
+  ],
 };
 const endings: readonly Pick<Start, 'env' | 'signal'>[] = [
   { env: { SERVE: 'yes' }, signal: 'SIGTERM' },
@@ -238,7 +258,11 @@ const plainInits = {
 /** The entry points that do not depend on a seed. */
 export const fixedEntryPoints: readonly EntryPoint[] = [
   ...shells.flatMap((shell) => judged(shell, shell, [...scripts, ...savedByWindows, ...stopped(ofShell)])),
-  ...judged('bash', 'dash', scripts.map((start) => ({ ...start, command: ['bash', ...start.command.slice(1)] }))),
+  ...judged(
+    'bash',
+    'dash',
+    scripts.map((start) => ({ ...start, command: ['bash', ...start.command.slice(1)] })),
+  ),
   ...executions,
   { judge: 'execve', shell: 'dash', ...line('chmod +x entry && exec ./entry'), files: { entry: programs[0] } },
   ...judged('execve', 'dash', searches),

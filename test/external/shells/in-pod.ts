@@ -24,7 +24,11 @@ export async function outcomeInPod(
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: { name },
-    spec: { restartPolicy: 'Never', terminationGracePeriodSeconds: graceSeconds, containers: [{ name, image: name, env }] },
+    spec: {
+      restartPolicy: 'Never',
+      terminationGracePeriodSeconds: graceSeconds,
+      containers: [{ name, image: name, env }],
+    },
   });
   const endOf = ({ status }) => status.containerStatuses?.[0]?.state.terminated;
   const options = { timeoutMs: 60_000 };

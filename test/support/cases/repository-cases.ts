@@ -144,7 +144,8 @@ const repositoryCases: Readonly<Record<string, RepositoryCase>> = {
   'an entry point in PATH prepares files for its command, and leaves the project alone': {
     files: {
       Dockerfile: docker(
-        'COPY ops/docker-entrypoint.sh /usr/local/bin',
+        'RUN apt-get install tini gosu',
+        'COPY --chmod=755 ops/docker-entrypoint.sh /usr/local/bin',
         'ENTRYPOINT ["tini", "--", "docker-entrypoint.sh"]',
         'CMD ["node", "read.js"]',
       ),
@@ -175,7 +176,7 @@ const repositoryCases: Readonly<Record<string, RepositoryCase>> = {
       Dockerfile: 'FROM node:24-alpine\nRUN apk add bash\nCMD ["bash", "-c", "echo started; curl localhost"]',
     },
     log: /^started\n.*the base image has no "curl"/,
-    exitCode: 1,
+    exitCode: 127,
   },
   'a failed step ends the line with its exit code': {
     files: { 'fail.js': 'process.exit(3);' },

@@ -4,16 +4,16 @@
  */
 import type { ContainerProject } from '../../../kubernetes/ports/container-thread.ts';
 import { attempt, type Files } from '../../shell/interpreter/files.ts';
-import type { Dialect } from '../../shell/interpreter/shell-state.ts';
 import { joinPath } from '../../shell/interpreter/paths.ts';
 import { type ExecFailure, forbiddenCode, notFoundCode } from '../../shell/interpreter/script-file.ts';
+import type { Dialect } from '../../shell/interpreter/shell-state.ts';
 import type { Task } from '../../shell/interpreter/tasks.ts';
 import { type Programs, type Tool, type ToolCall, UnsupportedError } from '../../shell/interpreter/tool.ts';
 import { type ChildHost, runChild } from './child-process.ts';
 import { baseName } from './launch.ts';
 import { launchersOf } from './launchers.ts';
-import { exec, fails, unsupported } from './supervision.ts';
 import { findProgram, missingProgram, type ProjectProgram, type ProjectView, planNode } from './project-launch.ts';
+import { exec, fails, unsupported } from './supervision.ts';
 
 export interface ProgramsHost extends ChildHost, Pick<Programs, 'init'> {
   readonly dialect: ContainerProject['dialect'];
@@ -59,7 +59,9 @@ export class ContainerPrograms implements Programs {
   }
 
   #withChangedModes(view: ProjectView): ProjectView {
-    return this.#hasChangedModes ? { ...view, imageFileOf: (file) => ({ ...view.imageFileOf(file), mode: null }) } : view;
+    return this.#hasChangedModes
+      ? { ...view, imageFileOf: (file) => ({ ...view.imageFileOf(file), mode: null }) }
+      : view;
   }
 
   missing(name: string, files: Files): string {
@@ -91,6 +93,8 @@ function* notExecuted(call: ToolCall, { error, message }: ExecFailure, args: rea
   // A RUN that is not understood may have installed the interpreter, or converted the file.
   if (error === 'ENOENT') throw new UnsupportedError(message, { hasRemedy: true, exitCode: notFoundCode });
   const folders = call.name.includes('/') ? [] : (call.env['PATH'] ?? '').split(':');
-  const path = folders.map((folder) => joinPath(folder, call.name)).find((each) => attempt(() => call.files.stat(each)));
+  const path = folders
+    .map((folder) => joinPath(folder, call.name))
+    .find((each) => attempt(() => call.files.stat(each)));
   return yield* exec(call, ['sh', path ?? call.name, ...args]);
 }

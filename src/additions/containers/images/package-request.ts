@@ -30,7 +30,8 @@ interface Syntax {
 }
 
 const names = (text: string): readonly string[] => text.split(' ');
-const ofInstalls = 'add|audit|bin|cache|config|create|dlx|env|help|i|import|init|install|licenses|link|list|ls|outdated|pack|publish|remove|unlink|why';
+const ofInstalls =
+  'add|audit|bin|cache|config|create|dlx|env|help|i|import|init|install|licenses|link|list|ls|outdated|pack|publish|remove|unlink|why';
 
 const syntaxes: Readonly<Record<Manager, Syntax>> = {
   npm: {
@@ -59,10 +60,14 @@ const syntaxes: Readonly<Record<Manager, Syntax>> = {
     valued: names('loglevel prefix reporter script-shell'),
     shorthands: { '-s': '--silent', '--prod': '--production', '-C': '--prefix', '--dir': '--prefix' },
     verbs: { run: 'run', 'run-script': 'run', exec: 'exec' },
-    commands: new RegExp(`^(?:${ofInstalls}|ci|dedupe|deploy|fetch|patch|prune|rebuild|restart|root|server|setup|store|up|update|version)$`),
+    commands: new RegExp(
+      `^(?:${ofInstalls}|ci|dedupe|deploy|fetch|patch|prune|rebuild|restart|root|server|setup|store|up|update|version)$`,
+    ),
   },
   yarn: {
-    switches: names('emoji frozen-lockfile ignore-engines ignore-scripts non-interactive offline progress silent verbose'),
+    switches: names(
+      'emoji frozen-lockfile ignore-engines ignore-scripts non-interactive offline progress silent verbose',
+    ),
     // Yarn takes the word after --production for its value, even if that is `start`.
     valued: names('cache-folder prefix production'),
     shorthands: { '-s': '--silent', '--prod': '--production', '--cwd': '--prefix' },
@@ -95,7 +100,10 @@ export function requestOf(program: Manager | 'npx', words: readonly string[]): P
   const hasVerb = Object.hasOwn(verbs, command);
   if (hasVerb ? !hasName() : commands.test(command))
     throw unsupported(`"${manager} ${command}" is not supported: prepare the project before, and only run its scripts`);
-  const [name = '', ...args] = [...operands.slice(hasVerb ? 1 : 0), ...(manager !== 'pnpm' && rest[0] === '--' ? rest.slice(1) : rest)];
+  const [name = '', ...args] = [
+    ...operands.slice(hasVerb ? 1 : 0),
+    ...(manager !== 'pnpm' && rest[0] === '--' ? rest.slice(1) : rest),
+  ];
   const isScript = manager === 'npm' || /^(?:start|test)$/.test(command);
   const verb = hasVerb ? verbs[command] : isScript ? 'run' : manager === 'yarn' && name === 'node' ? 'node' : 'either';
   return { command, verb: verb ?? 'run', name, args, settings };
@@ -122,7 +130,8 @@ function readOption(manager: Manager, word: string, rest: string[], settings: Ma
   if (ofWorkspaces.test(written))
     throw unsupported(`the option ${written} is not supported: set workingDir to the folder of that package`);
   if (!isSwitch && !isPassedOn) {
-    const remedy = manager === 'npm' ? 'write it as --name=value, or put -- before the arguments of the script' : 'remove it';
+    const remedy =
+      manager === 'npm' ? 'write it as --name=value, or put -- before the arguments of the script' : 'remove it';
     throw unsupported(`the option ${written} is not supported: ${remedy}`);
   }
   const isNextItsValue = manager === 'npm' && value === undefined && /^(?:true|false)$/.test(next ?? '');

@@ -7,7 +7,14 @@ import { readAll } from '../../shell/interpreter/streams.ts';
 import type { Task } from '../../shell/interpreter/tasks.ts';
 import { openReader, type ToolCall } from '../../shell/interpreter/tool.ts';
 import type { Variables } from './node-options.ts';
-import { type Manager, type PackageRequest, requestOf, type Settings, settingsIn, settingsOfVariables } from './package-request.ts';
+import {
+  type Manager,
+  type PackageRequest,
+  requestOf,
+  type Settings,
+  settingsIn,
+  settingsOfVariables,
+} from './package-request.ts';
 import { manifestVariables, settingVariables } from './package-variables.ts';
 import type { PackageManifest, ProjectView } from './project-launch.ts';
 import { type Forward, fails, forwardStops, type Supervision, supervise, unsupported } from './supervision.ts';
@@ -79,16 +86,30 @@ function* settingsOf(
   const read = (name: string): Task<string> => textIfFile(call, joinPath(folder, name));
   const yarnrc = isYarn ? yield* read('.yarnrc') : '';
   const ofVariables = settingsOfVariables(env, 'npm_config_');
-  const ofYarn = isYarn ? [['ignore-scripts', 'false'] as const, ...settingsIn(yarnrc, env), ...settingsOfVariables(env, 'yarn_')] : [];
+  const ofYarn = isYarn
+    ? [['ignore-scripts', 'false'] as const, ...settingsIn(yarnrc, env), ...settingsOfVariables(env, 'yarn_')]
+    : [];
   const stored = [...settingsIn(yield* read('.npmrc'), env), ...ofVariables, ...ofYarn];
   const settings = new Map([...stored, ...request.settings]);
   const workspace = manager === 'pnpm' ? yield* read('pnpm-workspace.yaml') : '';
   const [, other = /^--\S+|^env\b/m.exec(yarnrc)?.[0]] =
     /^(enablePrePostScripts|nodeOptions|scriptShell|shellEmulator|verifyDepsBeforeRun):/m.exec(workspace) ?? [];
-  const unknown = other ?? ['shell-emulator', 'verify-deps-before-run', 'workspace'].find((name) => (settings.get(name) ?? 'false') !== 'false');
-  if (unknown !== undefined) yield* call.report(unsupported(`the setting ${unknown} is not supported, and has no effect: remove it`));
-  if (isYarn && (/^yarn@(?!1\.)/.test(String(manifest?.packageManager)) || /^yarnPath:/m.test(yield* read('.yarnrc.yml'))))
-    yield* call.report(unsupported('Yarn 2 and later are not supported, so this runs as with Yarn 1: set a command that starts node directly'));
+  const unknown =
+    other ??
+    ['shell-emulator', 'verify-deps-before-run', 'workspace'].find(
+      (name) => (settings.get(name) ?? 'false') !== 'false',
+    );
+  if (unknown !== undefined)
+    yield* call.report(unsupported(`the setting ${unknown} is not supported, and has no effect: remove it`));
+  if (
+    isYarn &&
+    (/^yarn@(?!1\.)/.test(String(manifest?.packageManager)) || /^yarnPath:/m.test(yield* read('.yarnrc.yml')))
+  )
+    yield* call.report(
+      unsupported(
+        'Yarn 2 and later are not supported, so this runs as with Yarn 1: set a command that starts node directly',
+      ),
+    );
   const exported = {
     npm: [...settings].filter(([name]) => request.settings.has(name) || !ofVariables.has(name)),
     pnpm: settings,
@@ -112,7 +133,9 @@ class PackageRun {
 
   constructor(context: RunContext) {
     const { manifest, view, folder } = context;
-    const own = Object.entries(manifest?.scripts ?? {}).filter((entry): entry is [string, string] => typeof entry[1] === 'string');
+    const own = Object.entries(manifest?.scripts ?? {}).filter(
+      (entry): entry is [string, string] => typeof entry[1] === 'string',
+    );
     const hasServer = manifest !== null && view.originOf(joinPath(folder, 'server.js')) !== null;
     this.#context = context;
     this.#scripts = new Map([...(hasServer ? [['start', 'node server.js'] as const] : []), ...own]);
@@ -121,7 +144,8 @@ class PackageRun {
   *start(): Task<number> {
     const { call, manager, request, view, manifest, settings } = this.#context;
     const { verb, name, args } = request;
-    if (verb === 'node') return yield* this.#supervise(['node', ...args], { env: { NODE_OPTIONS: call.env['NODE_OPTIONS'] ?? '' } });
+    if (verb === 'node')
+      return yield* this.#supervise(['node', ...args], { env: { NODE_OPTIONS: call.env['NODE_OPTIONS'] ?? '' } });
     if (verb !== 'exec' && this.#scripts.has(name)) return yield* this.#runWithHooks();
     const isBin = verb === 'exec' || (verb === 'either' && (manager === 'pnpm' || view.binNamed(name) !== null));
     if (isBin) return yield* this.#runBin();
@@ -134,7 +158,9 @@ class PackageRun {
     const { manager, request, folder, settings } = this.#context;
     const { name, args } = request;
     const skipsHooks =
-      manager === 'npm' ? settings.get('ignore-scripts') === 'true' : manager === 'pnpm' && settings.get('enable-pre-post-scripts') === 'false';
+      manager === 'npm'
+        ? settings.get('ignore-scripts') === 'true'
+        : manager === 'pnpm' && settings.get('enable-pre-post-scripts') === 'false';
     for (const event of skipsHooks ? [name] : [`pre${name}`, name, `post${name}`]) {
       const script = this.#scripts.get(event);
       if (script === undefined) continue;
@@ -163,7 +189,10 @@ class PackageRun {
       return this.#supervise([name, ...args], { env, folder: place, forward: forwardToBinOfPnpm });
     }
     const event = manager === 'npm' ? 'npx' : verb === 'exec' ? verb : name;
-    const env = { ...this.#variables(event, call.files.folder), ...(manager === 'npm' && { npm_lifecycle_script: `'${name}'` }) };
+    const env = {
+      ...this.#variables(event, call.files.folder),
+      ...(manager === 'npm' && { npm_lifecycle_script: `'${name}'` }),
+    };
     return this.#runLine(lineOf(quoted(name), args), { env, folder: verb === 'exec' ? '.' : folder });
   }
 

@@ -17,7 +17,9 @@ export function manifestVariables(manager: Manager, manifest: PackageManifest): 
     return [[name.replaceAll(/\W/g, '_'), text.includes('\n') ? JSON.stringify(text) : text]];
   };
   const fields = Object.entries(manager === 'yarn' ? { name: '', version: '', ...manifest } : manifest);
-  return Object.fromEntries(fields.flatMap(([field, value]) => (isPassed(field) ? flattened(`npm_package_${field}`, value) : [])));
+  return Object.fromEntries(
+    fields.flatMap(([field, value]) => (isPassed(field) ? flattened(`npm_package_${field}`, value) : [])),
+  );
 }
 
 /** Returns the variables `npm_config_*` for `exported`, and those that `settings` stand for. */

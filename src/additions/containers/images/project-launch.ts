@@ -55,7 +55,8 @@ export type ProjectLaunch = {
 } & (
   | (ModuleProgram & { readonly args: readonly string[] })
   /** The shell runs it: a script, a tool, or a launcher such as npm. */
-  | { readonly type: 'command'; readonly argv: readonly string[] });
+  | { readonly type: 'command'; readonly argv: readonly string[] }
+);
 
 /** What the name of a command leads to in the image. */
 export type ProjectProgram =
@@ -159,7 +160,8 @@ export function afterEntryPoint(args: readonly string[], view: ProjectView, fold
   const found = findProgram(first, view, folders);
   const isForbidden = found?.type === 'unexecutable' && found.error === 'EACCES';
   const isModule = file !== null && !/^#!.*sh\b/.test(view.firstLineOf(file)) && !first.endsWith('.sh');
-  const isForNode = found === null ? !isBuiltIn(first) && (isModule || modulePath.test(first)) : isForbidden && isModule;
+  const isForNode =
+    found === null ? !isBuiltIn(first) && (isModule || modulePath.test(first)) : isForbidden && isModule;
   return isForNode || first.startsWith('-') ? ['node', ...args] : args;
 }
 
@@ -180,8 +182,10 @@ export function findProgram(name: string, view: ProjectView, folders: string): P
   const own = searched.find((path) => !binPath.test(path) && view.originOf(path) !== null);
   const base = baseName(name);
   const findsBins = /node_modules\/\.bin\/?(?::|$)/.test(folders) || binPath.test(name) || view.mayInstall(base);
-  const isInstalled = view.mayInstall(base) || (findsBins && (/^(?:tsx|cross-env)$/.test(base) || binOf(base, view) !== null));
-  if (own === undefined && (view.lacks.includes(base) || (installedLaunchers.test(base) && !isInstalled))) return { type: 'absent' };
+  const isInstalled =
+    view.mayInstall(base) || (findsBins && (/^(?:tsx|cross-env)$/.test(base) || binOf(base, view) !== null));
+  if (own === undefined && (view.lacks.includes(base) || (installedLaunchers.test(base) && !isInstalled)))
+    return { type: 'absent' };
   if (own === undefined && isBuiltIn(name)) return null;
   const isPath = own !== undefined || name.includes('/') || modulePath.test(name);
   const found = isPath ? fileOf(own ?? name, view) : foundAt(findsBins ? binOf(name, view) : null);
@@ -193,16 +197,20 @@ export function findProgram(name: string, view: ProjectView, folders: string): P
   // Linux neither searches the working directory nor adds an extension.
   if (own === undefined && mode !== null) return null;
   const line = view.firstLineOf(found.path).replace(isConverted ? /\r$/ : /$^/, '');
-  if (mode === null && !line.includes('#!') && modulePath.test(found.path)) return { type: 'module', execArgv: [], ...found };
+  if (mode === null && !line.includes('#!') && modulePath.test(found.path))
+    return { type: 'module', execArgv: [], ...found };
   const program = programOf(name, found, line, mode === null || (mode & 0o111) !== 0, view);
   // The shell checks a file of a volume when it runs it, because the file can change until then.
-  if (isOfVolume && program.type !== 'module' && program.type !== 'refused') return { type: 'script', argv: [own ?? name], isOfVolume };
+  if (isOfVolume && program.type !== 'module' && program.type !== 'refused')
+    return { type: 'script', argv: [own ?? name], isOfVolume };
   return program.type === 'script' ? { ...program, argv: [...program.argv, own ?? found.path] } : program;
 }
 
 /** For a script, `argv` has only its interpreter. */
 function programOf(name: string, found: Found, line: string, isExecutable: boolean, view: ProjectView): ProjectProgram {
-  const other = refused(`"${name}" is no program of Node.js or the shell: start the service without it, by setting command`);
+  const other = refused(
+    `"${name}" is no program of Node.js or the shell: start the service without it, by setting command`,
+  );
   if (line.includes('\0')) return other;
   const interpreter = interpreterOf(line, isExecutable);
   if (interpreter.type === 'unexecutable') return interpreter;

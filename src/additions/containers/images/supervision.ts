@@ -17,7 +17,8 @@ export interface Supervision {
   readonly folder?: string;
 }
 
-export const forwardStops: Forward = (signal, child) => (/^SIG(?:TERM|INT)$/.test(signal) ? child.signal(signal) : null);
+export const forwardStops: Forward = (signal, child) =>
+  /^SIG(?:TERM|INT)$/.test(signal) ? child.signal(signal) : null;
 
 /** Runs a command in place of the caller. */
 export function exec(call: ToolCall, argv: readonly string[]): Task<number> {
@@ -32,7 +33,8 @@ export function* supervise(call: ToolCall, argv: readonly string[], options: Sup
   const codes = new Set<number>();
   const signal = (name: string): SignalEffect => {
     codes.add(exitCodeAfter(name));
-    if (signalsGroup) for (const other of machine.tasks.processes.values()) if (other.pid > child.pid) other.signal(name);
+    if (signalsGroup)
+      for (const other of machine.tasks.processes.values()) if (other.pid > child.pid) other.signal(name);
     return child.signal(name);
   };
   ownProcess.handler = (name) => (name === 'SIGKILL' ? null : forward(name, { signal }, call));

@@ -3,8 +3,7 @@
  * option `images` names a module, a folder or a Dockerfile on this machine for it, and its project is the folder with
  * that code. The runtimes on threads and in simulation both use this file.
  */
-import { exportedByShell } from '../../shell/interpreter/sh.ts';
-import { asShellPath } from '../../../platform/nodejs/project-paths.ts';
+
 import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -16,12 +15,14 @@ import type {
   ProjectPlace,
 } from '../../../kubernetes/ports/container-thread.ts';
 import type { PodUser } from '../../../kubernetes/ports/image-facts.ts';
+import { asShellPath } from '../../../platform/nodejs/project-paths.ts';
 import { homeOf } from '../../containers/images/image-accounts.ts';
 import { commandLineOf } from '../../containers/images/launch.ts';
 import { type NodeOptions, nodeOptionsOf, type Refusal, type Variables } from '../../containers/images/node-options.ts';
 import { type ProjectLaunch, planCommand, planMappedLaunch } from '../../containers/images/project-launch.ts';
 import { environmentOf, imagePath } from '../../containers/programs/environment.ts';
 import { signalNamed } from '../../shell/interpreter/process.ts';
+import { exportedByShell } from '../../shell/interpreter/sh.ts';
 import { isBuildable, type OpenProject, openDockerfileProject } from './dockerfile-project.ts';
 import { userOf } from './image-user.ts';
 import { type ContainerCommand, placeProject } from './project-place.ts';

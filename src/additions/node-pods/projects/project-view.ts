@@ -68,7 +68,8 @@ export function viewOf(project: ContainerProject, directory: string, given: Read
       return isOfProject ? 'project' : 'volume';
     },
     binNamed: (name) => binNamed(name, inProject(dirname(pathOf('package.json'))), main),
-    firstLineOf: (file) => byteOrderMarkOf(file) + ((read(file) ?? readIfFile(file))?.split('\n', 1)[0] ?? '').replace(/^\uFEFF/, ''),
+    firstLineOf: (file) =>
+      byteOrderMarkOf(file) + ((read(file) ?? readIfFile(file))?.split('\n', 1)[0] ?? '').replace(/^\uFEFF/, ''),
     imageFileOf: (file) => imageFileOf(place, pathOf(file)),
     mayInstall(program) {
       const words = place.facts?.programs ?? null;

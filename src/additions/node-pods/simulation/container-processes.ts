@@ -164,7 +164,7 @@ export class ContainerProcesses {
   }
 
   #launchShell({ args, env, workingDirectory, isInit }: Omit<Request, 'program'>): Launch {
-    const { world, spec, address, image, container } = this.#options;
+    const { spec, address, image, container } = this.#options;
     const { content } = image;
     const project = content.type === 'project' ? content.project : null;
     const read = (path: string): string | null => this.#files.textIfFile(path);
@@ -180,8 +180,7 @@ export class ContainerProcesses {
           viewAt: project && ((folder) => viewOf(project, folder, read)),
           serverCommands: serverCommandsOf(content.type === 'shell' ? content.server : null),
           start: (request, events) => this.#startChild(request, events),
-          unsupported: (text) =>
-            later(() => world.simulation.onLeak({ type: 'obstacle', name: text, caller: text, text })),
+          unsupported: (text) => this.#reportObstacle(text),
         });
         this.#shell = shell;
         // A loop without waits must let the virtual time pass.
@@ -189,6 +188,14 @@ export class ContainerProcesses {
       };
     };
     return { start: ownStart(args, env, workingDirectory), ownProgram, startsAtOnce: true };
+  }
+
+  /** The container often ends right after this. A test accepts an obstacle in a script by its file and line. */
+  #reportObstacle(text: string): void {
+    const { simulation } = this.#options.world;
+    const [, file, line] = /^(\S+), line (\d+): /.exec(text) ?? [];
+    const name = file === undefined ? text : `${file}:${line}`;
+    simulation.defer(() => unscoped(() => simulation.onLeak({ type: 'obstacle', name, caller: name, text })));
   }
 
   /** Carries out a call of the shell in the next event, after its blocking calls. */
@@ -218,7 +225,7 @@ export class ContainerProcesses {
         child = this.#spawn(launch, request, files, listener);
       } catch (error) {
         const text = (error as Error).message;
-        this.#options.world.simulation.onLeak({ type: 'obstacle', name: text, caller: text, text });
+        this.#reportObstacle(text);
         listener.output('stderr', Buffer.from(`${text}\n`));
         listener.exited(1);
       }

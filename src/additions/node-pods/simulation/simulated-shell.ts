@@ -24,7 +24,8 @@ import type { OwnProgram } from '../simulated-nodejs/container-process.ts';
 
 /** The datagrams of the tool would be real ones. */
 const ncWithoutUdp: AsyncTool = async (call) => {
-  if (call.args.some((word) => /^-[a-z]*u/.test(word))) throw new UnsupportedError('UDP is not simulated: use TCP', { hasRemedy: true });
+  if (call.args.some((word) => /^-[a-z]*u/.test(word)))
+    throw new UnsupportedError('UDP is not simulated: use TCP', { hasRemedy: true });
   return nc(call);
 };
 

@@ -10,11 +10,20 @@ import { interpreterAt, notFoundCode, readScript } from './script-file.ts';
 import { applyShellOptions, readShellOptions } from './shell-options.ts';
 import { kill, setTrap, waitFor } from './signal-commands.ts';
 import { FatalError } from './syntax.ts';
-import type { Grammar } from './words.ts';
 import { ended, type Task } from './tasks.ts';
 import { Leave, type Shell, UnsupportedError } from './tool.ts';
 import { findCommand } from './tools/index.ts';
-import { declare, exportVariables, letBe, local, readLines, readVariables, setReadonly, unset } from './variable-commands.ts';
+import {
+  declare,
+  exportVariables,
+  letBe,
+  local,
+  readLines,
+  readVariables,
+  setReadonly,
+  unset,
+} from './variable-commands.ts';
+import type { Grammar } from './words.ts';
 
 type BuiltIn = (shell: Shell, args: readonly string[]) => Task<number>;
 
@@ -172,7 +181,9 @@ function* describeOrRun(shell: Shell, args: readonly string[]): Task<number> {
   const { state, machine } = shell;
   const [flag, name = ''] = args;
   if (flag !== '-v' && flag !== '-V')
-    return args.length === 0 ? 0 : yield* shell.runWithoutFunctions(flag === '-p' || flag === '--' ? args.slice(1) : args);
+    return args.length === 0
+      ? 0
+      : yield* shell.runWithoutFunctions(flag === '-p' || flag === '--' ? args.slice(1) : args);
   const isKnown = builtInCommand(name, state) !== undefined || state.functions.has(name);
   const isThere = findCommand(machine, name, state.files, state.get('PATH')) !== undefined;
   if (!isKnown && !isThere && interpreterAt(state, name) === null) return state.isBash ? 1 : notFoundCode;

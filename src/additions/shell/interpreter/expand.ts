@@ -11,8 +11,8 @@ import { joinPath } from './paths.ts';
 import { escapedPattern, hasWildcard, matchesPattern, replaced, trimmed } from './pattern.ts';
 import type { ShellState } from './shell-state.ts';
 import { FatalError, type Script, type Word, type WordPart } from './syntax.ts';
-import { UnsupportedError } from './tool.ts';
 import { breath, type Task } from './tasks.ts';
+import { UnsupportedError } from './tool.ts';
 
 export interface Expander {
   readonly state: ShellState;
@@ -50,7 +50,8 @@ export function* expandWords(expander: Expander, words: readonly Word[]): Task<s
     for (const field of yield* fieldsOf(expander, word)) {
       characters += field.text.length + wordCost;
       if (characters > wordCharactersMax) throw new Error('argument list too long');
-      const names = hasWildcard(field.pattern) && !expander.state.options.has('f') ? namesOf(expander.state, field.pattern) : [];
+      const names =
+        hasWildcard(field.pattern) && !expander.state.options.has('f') ? namesOf(expander.state, field.pattern) : [];
       if (names.length > 0) args.push(...names);
       else args.push(field.text);
     }
@@ -159,7 +160,9 @@ function isList(part: WordPart): part is Variable {
   if (part.type !== 'variable' || part.operator === 'length') return false;
   const { name, index, operator } = part;
   const isAll = index === '@' || (index === '*' && !part.isQuoted);
-  return isAll || ((name === '@' || (name === '*' && !part.isQuoted)) && index === undefined && !/^:?[-=+?]$/.test(operator));
+  return (
+    isAll || ((name === '@' || (name === '*' && !part.isQuoted)) && index === undefined && !/^:?[-=+?]$/.test(operator))
+  );
 }
 
 function mustFit({ text }: Field): void {
@@ -186,7 +189,9 @@ function* valueOf(expander: Expander, part: WordPart, isFirst: boolean): Task<st
     case 'variable':
       return yield* substituted(expander, part);
     case 'invalid':
-      throw state.isBash ? new UnsupportedError('this form of ${...} is not known') : new FatalError('bad substitution');
+      throw state.isBash
+        ? new UnsupportedError('this form of ${...} is not known')
+        : new FatalError('bad substitution');
   }
 }
 
@@ -220,7 +225,8 @@ function* substituted(expander: Expander, part: Variable): Task<string> {
       return state.get(target) ?? '';
     case ':?':
     case '?':
-      if (isMissing) throw new FatalError(`${name}: ${(yield* expandText(expander, part.word)) || 'parameter not set'}`);
+      if (isMissing)
+        throw new FatalError(`${name}: ${(yield* expandText(expander, part.word)) || 'parameter not set'}`);
       return value ?? '';
     default:
       if (value === undefined && state.options.has('u') && name !== '@' && name !== '*')

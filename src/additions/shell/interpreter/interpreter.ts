@@ -8,17 +8,25 @@ import { assign } from './assignments.ts';
 import { builtInCommand, isSpecialCommand } from './built-in-commands.ts';
 import { type CompoundShell, runCompound } from './compound-commands.ts';
 import { expandText, expandWords } from './expand.ts';
-import { withoutTool } from './missing-command.ts';
 import { lastCommandsOf } from './last-commands.ts';
 import { capturedBytesMax, shellDepthMax, tasksMax } from './limits.ts';
 import type { CommandMemory } from './memory.ts';
+import { withoutTool } from './missing-command.ts';
 import { parseValidLines } from './parse-script.ts';
 import { report } from './problems.ts';
 import { withRedirect } from './redirects.ts';
 import { interpreterAt } from './script-file.ts';
 import type { ShellState } from './shell-state.ts';
 import { BrokenPipe, Held, Pipe, readerOf, type Streams, writerTo } from './streams.ts';
-import { type Command, FatalError, type Item, type Pipeline, type Redirect, type Script, ShellSyntaxError } from './syntax.ts';
+import {
+  type Command,
+  FatalError,
+  type Item,
+  type Pipeline,
+  type Redirect,
+  type Script,
+  ShellSyntaxError,
+} from './syntax.ts';
 import { breath, ended, type Job, type Task } from './tasks.ts';
 import {
   type Closing,
@@ -469,7 +477,9 @@ export class Interpreter implements CompoundShell {
 }
 
 function endsShell(error: unknown): boolean {
-  return error instanceof Leave || error instanceof FatalError || error instanceof ShellSyntaxError || passesThrough(error);
+  return (
+    error instanceof Leave || error instanceof FatalError || error instanceof ShellSyntaxError || passesThrough(error)
+  );
 }
 
 /** `set -e` applies to the commands within a group or a loop, and not again to its exit code. */

@@ -23,8 +23,10 @@ export function* withRedirect(shell: Shell & Expander, redirect: Redirect, opene
   if (redirect.operator === '>&' && !isCopy && shell.state.isDash) throw new ShellSyntaxError('bad fd number');
   const descriptor = redirect.operator === '>&' && !isCopy ? bothOutputs : redirect.descriptor;
   const end = isCopy ? copied(streams, name) : yield* open(shell, redirect.operator, name, opened);
-  if (descriptor > 2 && descriptor !== bothOutputs) return { ...streams, others: { ...streams.others, [descriptor]: end } };
-  if (descriptor === 0) return { ...streams, stdin: typeof end === 'object' && 'read' in end ? end : readerOf(utf8('')) };
+  if (descriptor > 2 && descriptor !== bothOutputs)
+    return { ...streams, others: { ...streams.others, [descriptor]: end } };
+  if (descriptor === 0)
+    return { ...streams, stdin: typeof end === 'object' && 'read' in end ? end : readerOf(utf8('')) };
   const writer = typeof end === 'object' && 'write' in end ? end : nowhere();
   if (descriptor === bothOutputs) return { ...streams, stdout: writer, stderr: writer };
   return descriptor === 2 ? { ...streams, stderr: writer } : { ...streams, stdout: writer };

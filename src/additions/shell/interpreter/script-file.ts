@@ -30,13 +30,21 @@ export function interpreterOf(
   firstLine: string,
   isExecutable: boolean,
 ): { readonly type: 'interpreter'; readonly words: readonly string[] } | ExecFailure {
-  const failure = (error: ExecFailure['error'], message: string): ExecFailure => ({ type: 'unexecutable', error, message });
+  const failure = (error: ExecFailure['error'], message: string): ExecFailure => ({
+    type: 'unexecutable',
+    error,
+    message,
+  });
   const [, program, argument = ''] = /^#![ \t]*([^ \t]+)[ \t]*(.*)$/s.exec(firstLine) ?? [];
-  if (!isExecutable) return failure('EACCES', 'Permission denied, because it has no execute bit: add that with chmod +x');
+  if (!isExecutable)
+    return failure('EACCES', 'Permission denied, because it has no execute bit: add that with chmod +x');
   if (firstLine.startsWith('\uFEFF'))
     return failure('ENOEXEC', 'exec format error, because it begins with a byte order mark: save it without the BOM');
   if (program === undefined)
-    return failure('ENOEXEC', 'exec format error, because its first line names no interpreter: add one, such as #!/bin/sh');
+    return failure(
+      'ENOEXEC',
+      'exec format error, because its first line names no interpreter: add one, such as #!/bin/sh',
+    );
   if (firstLine.endsWith('\r'))
     return failure('ENOENT', `its interpreter is not found, because of its CRLF line ends: ${lineEndsRemedy}`);
   if (!program.includes('/')) return failure('ENOENT', 'its interpreter is not found: write its whole path after #!');
@@ -44,7 +52,10 @@ export function interpreterOf(
 }
 
 /** Returns how Linux would execute the file at a path, or null if there is none. */
-export function interpreterAt({ files }: Pick<ToolCall, 'files'>, path: string): ReturnType<typeof interpreterOf> | null {
+export function interpreterAt(
+  { files }: Pick<ToolCall, 'files'>,
+  path: string,
+): ReturnType<typeof interpreterOf> | null {
   const stats = path.includes('/') ? attempt(() => files.stat(path)) : undefined;
   if (stats === undefined) return null;
   if (stats.type !== 'file') return { type: 'unexecutable', error: 'EACCES', message: 'Permission denied' };

@@ -1,15 +1,15 @@
 /** The command `sh`. It runs a script from `-c`, a file or the standard input. In a terminal, it is interactive. */
 import { interruptedExitCode } from '../../../base/line-discipline.ts';
+import { attempt } from './files.ts';
 import { execsLastCommand } from './last-commands.ts';
 import { openCommandCharactersMax } from './limits.ts';
-import { attempt } from './files.ts';
 import { parseLines } from './parse-script.ts';
-import { notFoundCode, readScript } from './script-file.ts';
-import { FatalError } from './syntax.ts';
 import { baseName } from './paths.ts';
+import { notFoundCode, readScript } from './script-file.ts';
 import { applyShellOptions, readShellOptions, type ShellOptions } from './shell-options.ts';
 import { type Dialect, ShellState } from './shell-state.ts';
 import { readLine, readText } from './streams.ts';
+import { FatalError } from './syntax.ts';
 import type { Job, Task } from './tasks.ts';
 import { Interrupted, Leave, type Shell, type ToolCall, UnsupportedError } from './tool.ts';
 
@@ -66,7 +66,10 @@ export function exitCodeOf(job: Job<number>): number {
 function* runIn(shell: Shell, call: ToolCall, { options, script, isFile }: ShellArguments): Task<number> {
   const { state, machine } = shell;
   // The profiles of the usual base images only set the prompt and the default PATH, so a login shell is like any other.
-  applyShellOptions(state, options.filter(({ name }) => name !== 'c' && name !== 'l'));
+  applyShellOptions(
+    state,
+    options.filter(({ name }) => name !== 'c' && name !== 'l'),
+  );
   const other = call.args.find((word, at) => at < longOptionsIn(call.args) && !harmlessOptions.test(word));
   if (other !== undefined) throw new UnsupportedError(`unrecognized option: ${other}`);
   if (script === null) return yield* machine.tty ? converse(shell, call) : follow(shell, call);

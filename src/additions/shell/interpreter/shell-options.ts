@@ -1,6 +1,7 @@
 /** Reads the options of `set` and `sh`: `-eu`, `+x`, `-o pipefail`. */
-import { FatalError } from './syntax.ts';
+
 import type { Dialect, ShellState } from './shell-state.ts';
+import { FatalError } from './syntax.ts';
 import { UnsupportedError } from './tool.ts';
 
 /** Options with a letter are kept by that letter. */

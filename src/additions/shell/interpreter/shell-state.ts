@@ -2,11 +2,12 @@
  * The state of one instance of the built-in shell: variables, functions, arguments, options, traps and background jobs.
  * A subshell gets a copy.
  */
-import { FatalError } from './syntax.ts';
+
 import type { Files } from './files.ts';
 import { variableCharactersMax } from './limits.ts';
 import { Process } from './process.ts';
 import type { Command, Locate } from './syntax.ts';
+import { FatalError } from './syntax.ts';
 import type { Job } from './tasks.ts';
 
 /** Variables by name, with a limit for their size. An element of an array has the name `NAME[KEY]`. */

@@ -24,7 +24,8 @@ function assign(state: ShellState, args: readonly string[], begin: (name: string
   return 0;
 }
 
-const withoutFlags = (args: readonly string[]): readonly string[] => args.filter((arg) => !/^(?:[-+][a-zA-Z]+|--)$/.test(arg));
+const withoutFlags = (args: readonly string[]): readonly string[] =>
+  args.filter((arg) => !/^(?:[-+][a-zA-Z]+|--)$/.test(arg));
 
 /** Returns the letters of the options. `modelled` has those that are implemented, and `ofDash` those that dash has. */
 function flagsOf({ isDash }: ShellState, name: string, args: readonly string[], modelled: string, ofDash = ''): string {
@@ -32,7 +33,8 @@ function flagsOf({ isDash }: ShellState, name: string, args: readonly string[], 
   const flags = words.map((word) => word.replace(/^-/, '')).join('');
   for (const flag of flags) {
     if (isDash && !ofDash.includes(flag)) throw new FatalError(`${name}: Illegal option -${flag}`);
-    if (!modelled.includes(flag)) throw new UnsupportedError(`${name}: unrecognized option: ${flag === '+' ? '' : '-'}${flag}`);
+    if (!modelled.includes(flag))
+      throw new UnsupportedError(`${name}: unrecognized option: ${flag === '+' ? '' : '-'}${flag}`);
   }
   return flags;
 }

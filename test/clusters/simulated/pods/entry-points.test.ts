@@ -35,8 +35,9 @@ test.each([
 
 test('a test can accept a command that has no effect here', async () => {
   const { outcome, text } = await verdictWith('ulimit -n 4096');
-  const [name = ''] = /entry\.sh, line 4: ulimit has no effect.*?directly/.exec(text) ?? [];
-  expect([outcome, (await verdictWith('ulimit -n 4096', [name])).outcome]).toEqual(['unknown', 'ok']);
+  const accepted = await verdictWith('ulimit -n 4096', ['entry.sh:4']);
+  expect([outcome, accepted.outcome], accepted.text).toEqual(['unknown', 'ok']);
+  expect(text).toContain('entry.sh, line 4: ulimit has no effect');
 });
 
 test('a crash on the syntax of bash is a violation', async () => {
@@ -62,7 +63,10 @@ test('an image starts only if its Dockerfile gives it what it needs', async () =
     ['node:24-trixie', 'CMD set -o pipefail; echo started', '', /^started/],
   ];
   const images = Object.fromEntries(
-    cases.map(([base, instructions, script], index) => [`case-${index}`, project(base, instructions, { 'entry.sh': script })]),
+    cases.map(([base, instructions, script], index) => [
+      `case-${index}`,
+      project(base, instructions, { 'entry.sh': script }),
+    ]),
   );
   for (const folder of Object.values(images)) chmodSync(join(folder, 'entry.sh'), 0o644);
   await using cluster = await Cluster.start({ ...options, images });

@@ -153,7 +153,9 @@ describe('the list of obstacles', () => {
         { initContainers, volumes: [{ name: 'init', configMap: { name: 'init' } }] },
       );
     }
-    await expect(run({}, setup)).rejects.toThrow(/1\. pod\/web, container init\n +"mongosh" is no tool/);
+    await expect(run({}, setup)).rejects.toThrow(
+      /1\. pod\/web, container init\n +\/init\/run.sh, line 1: "mongosh" is no tool/,
+    );
   });
 
   test('a Compose file is refused with the name of its converter', async () => {
