@@ -19,7 +19,7 @@ function project(base: string, instructions: string, files: Files): string {
 function verdictWith(lines: string, accept: readonly string[] = []) {
   const script = `node server.js &\nsleep 1\nif touch made && [ -f made ]; then\n${lines}\nfi\nwait\n`;
   const images = { web: project('node:24', 'CMD ["sh", "entry.sh"]', { 'entry.sh': script }) };
-  const workloads = [{ run() {}, rate: 5 }];
+  const workloads = [{ run: () => fetch('http://web', { signal: AbortSignal.timeout(500) }), rate: 5 }];
   return stress({ ...options, images, accept, seconds: 3, setup: (cluster) => deploy(cluster, 'web'), workloads });
 }
 
