@@ -19,7 +19,7 @@ export const differences: readonly Difference[] = [
   { title: /"npm","start","--mode"|"npm","restart"|"yarn","--prod(?:uction)?","start"/, message: obstacle },
   { title: /"pnpm","(?:absent|x)"|cd sub && exec pnpm exec/, message: /no bin of the project|not in the PATH/ },
   // The container fails either way, but with another exit code.
-  { title: /"docker-entrypoint.sh","(?:tool|\.\/entry(?:\.run)?)"/, message: /cannot execute|not in the PATH/ },
+  { title: /"docker-entrypoint.sh","(?:tool|\.\/(?:run-)?entry)"/, message: /cannot execute|not in the PATH/ },
   { title: /"#!\/usr\/bin\/env \w+\\r/, message: /CRLF/ },
   // The pod follows Alpine's build of BusyBox, and the judge is Debian's.
   { title: /^busybox.*(?:\. settings|app\.port)/ },

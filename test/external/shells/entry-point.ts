@@ -16,7 +16,7 @@ export interface EntryPoint {
   /** What `sh` is. */
   readonly shell: Shell;
   readonly command: readonly string[];
-  /** Files besides those of `project`. One whose name ends with `.run` is executable. */
+  /** Files besides those of `project`. One whose name begins with `run-` is executable. */
   readonly files?: Readonly<Record<string, string>>;
   readonly env?: Readonly<Record<string, string>>;
   /** The first process gets this signal once `app.js` serves. */
@@ -70,8 +70,8 @@ const project = {
   'app.js': app,
   'server.js': "require('./app.js');",
   'sub/note.txt': '',
-  'node_modules/tool/package.json': '{ "name": "tool", "version": "1.0.0", "bin": "cli.run" }',
-  'node_modules/tool/cli.run': "#!/usr/bin/env node\nrequire('../../app.js');\n",
+  'node_modules/tool/package.json': '{ "name": "tool", "version": "1.0.0", "bin": "run-cli.js" }',
+  'node_modules/tool/run-cli.js': "#!/usr/bin/env node\nrequire('../../app.js');\n",
 };
 
 export function writeProject(folder: string, { files }: EntryPoint): void {
@@ -79,13 +79,13 @@ export function writeProject(folder: string, { files }: EntryPoint): void {
     const path = join(folder, name);
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, text);
-    chmodSync(path, name.endsWith('.run') ? 0o755 : 0o644);
+    chmodSync(path, /(?:^|\/)run-/.test(name) ? 0o755 : 0o644);
   }
 }
 
 /** These variables describe the machine or the installation of a package manager. The manual lists them. */
 const notCompared =
-  /^(?:_|SHLVL|HOME|HOSTNAME|KUBERNETES_.*|NODE|NODE_PATH|COLOR|EDITOR|YARN_WRAP_OUTPUT|npm_(?:node_)?execpath|p?npm_config_(?!port|loglevel|ignore_scripts|omit|if_present|watch|mode).*)$/;
+  /^(?:_|SHLVL|HOME|HOSTNAME|KUBERNETES_.*|THREEMASTER_PROGRAM|NODE|NODE_PATH|COLOR|EDITOR|YARN_WRAP_OUTPUT|npm_(?:node_)?execpath|p?npm_config_(?!port|loglevel|ignore_scripts|omit|if_present|watch|mode).*)$/;
 
 /** `folder` is where the program has seen the project. */
 export function outcomeOf(exitCode: Outcome['exitCode'], output: string, folder: string): Outcome {

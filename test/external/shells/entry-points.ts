@@ -69,7 +69,7 @@ const callers: readonly (readonly [judge: string, start: (path: string) => Start
   ['dumb-init', (path) => words(`dumb-init ${path}`)],
 ];
 const executions = programs.flatMap((text, index) =>
-  (/^(?:#!\/bin\/sh\n|#!\/usr\/bin\/env node\n|req)/.test(text) ? ['entry.run', 'entry'] : ['entry.run']).flatMap(
+  (/^(?:#!\/bin\/sh\n|#!\/usr\/bin\/env node\n|req)/.test(text) ? ['run-entry', 'entry'] : ['run-entry']).flatMap(
     (name) =>
       callers.map(([judge, start], at): EntryPoint => {
         const shell = (index + at) % 3 === 0 ? 'busybox' : 'dash';

@@ -34,7 +34,7 @@ export async function outcomeOnLinux(given: EntryPoint, root: string, shell: str
   const home = join(root, 'home');
   writeProject(folder, given);
   mkdirSync(join(folder, 'node_modules/.bin'));
-  symlinkSync('../tool/cli.run', join(folder, 'node_modules/.bin/tool'));
+  symlinkSync('../tool/run-cli.js', join(folder, 'node_modules/.bin/tool'));
   mkdirSync(home);
   writeFileSync(join(home, 'docker-entrypoint.sh'), officialEntryPoint, { mode: 0o755 });
   writeFileSync(join(home, '.npmrc'), 'update-notifier=false\noffline=true\nmanage-package-manager-versions=false\n');
