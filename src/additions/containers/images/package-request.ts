@@ -90,7 +90,8 @@ export function requestOf(program: Manager | 'npx', words: readonly string[]): P
   const operands: string[] = program === 'npx' ? ['exec'] : [];
   const settings = new Map<string, string>();
   const hasName = (): boolean => operands.length > (Object.hasOwn(verbs, operands[0] ?? '') ? 1 : 0);
-  while (rest.length > 0 && (program === 'npm' || !hasName())) {
+  const isAtArguments = (): boolean => program !== 'npm' && hasName();
+  while (rest.length > 0 && !isAtArguments()) {
     const word = rest.shift() ?? '';
     if (word === '--') operands.push(...rest.splice(0));
     else if (word.startsWith('-')) readOption(manager, word, rest, settings);

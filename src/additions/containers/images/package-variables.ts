@@ -39,6 +39,6 @@ export function settingVariables(manager: Manager, settings: Settings, exported:
 function isProduction(manager: Manager, settings: Settings): boolean {
   const hasDev = (name: string): boolean => /\bdev\b/.test(settings.get(name) ?? '');
   if (manager !== 'npm') return manager === 'yarn' && settings.get('production') === 'true';
-  const omitsDev = settings.get('production') === 'true' || /^prod/.test(settings.get('only') ?? '') || hasDev('omit');
+  const omitsDev = settings.get('production') === 'true' || settings.get('only')?.startsWith('prod') || hasDev('omit');
   return omitsDev && !hasDev('include');
 }

@@ -80,6 +80,6 @@ export function* readScript(context: ScriptContext, path: string): Task<string> 
 }
 
 /** Neither Linux nor a shell skips a byte order mark. */
-export function scriptText(bytes: Uint8Array): string {
+function scriptText(bytes: Uint8Array): string {
   return (bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf ? '\uFEFF' : '') + utf8Text(bytes);
 }

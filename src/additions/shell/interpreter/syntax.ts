@@ -28,7 +28,7 @@ export type WordPart =
   | { readonly type: 'arithmetic'; readonly expression: Word; readonly isQuoted: boolean };
 
 /** A position in a script file. */
-export interface Place {
+interface Place {
   /** Such as `entry.sh, line 3`. */
   readonly text: string;
   readonly hasCrlf: boolean;
