@@ -61,9 +61,9 @@ export interface PendingTimer {
 export interface Leak {
   /**
    * After `timing` and `randomness`, a seed may not repeat its run. An `escape` is out of reach of faults. After a
-   * `halt`, a real server does not run as it would in a cluster, so a failure of the run proves nothing. That also holds
-   * after an `obstacle`, which is a command that the built-in shell cannot carry out. A `notice` is about something
-   * else that a simulated process lacks.
+   * `halt`, a real server does not run as it would in a cluster, so a failure of the run proves nothing. That also
+   * holds after an `obstacle`, which is a command that the built-in shell cannot carry out. A `notice` is about
+   * something else that a simulated process lacks.
    */
   readonly type: 'timing' | 'randomness' | 'escape' | 'halt' | 'obstacle' | 'notice';
   /** What a test calls it in its option `accept`. It is the same for all leaks of one kind. */

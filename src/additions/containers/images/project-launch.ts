@@ -41,7 +41,10 @@ export interface ProjectView {
   binNamed(name: string): string | null;
   /** Keeps a byte order mark and a carriage return. */
   firstLineOf(file: string): string;
-  /** Returns what the Dockerfile does to a file of the project. `mode` is null if it is not known, and `isConverted` is true if a RUN removes its carriage returns. */
+  /**
+   * Returns what the Dockerfile does to a file of the project. `mode` is null if it is not known, and `isConverted` is
+   * true if a RUN removes its carriage returns.
+   */
   imageFileOf(file: string): { readonly mode: number | null; readonly isConverted: boolean };
   /** Whether the Dockerfile may have added a program to its base image. True without a Dockerfile. */
   mayInstall(program: string): boolean;

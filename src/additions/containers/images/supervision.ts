@@ -1,4 +1,4 @@
-/** Runs the child of a launcher, such as npm or tini, and decides what happens to the signals that the launcher gets. */
+/** Runs the child of a launcher, such as npm or tini, and decides which of the launcher's signals reach it. */
 import { exitCodeAfter, type Process, type SignalEffect } from '../../shell/interpreter/process.ts';
 import type { Task } from '../../shell/interpreter/tasks.ts';
 import { type ToolCall, UnsupportedError } from '../../shell/interpreter/tool.ts';

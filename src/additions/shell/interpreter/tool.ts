@@ -94,7 +94,7 @@ export interface Shell {
   readonly machine: Machine;
   readonly streams: Streams;
   run(script: Script): Task<number>;
-  /** Runs a script up to its first syntax error, and throws that. With `execsLast`, its last command replaces the shell. */
+  /** Runs a script up to its first syntax error, and throws that. With `execsLast`, it execs its last command. */
   runText(text: string, options?: { readonly file?: string; readonly execsLast?: boolean }): Task<number>;
   /** Runs `work` as all that this shell does, and then its trap for EXIT. Returns the shell's exit code. */
   runToExit(work: Task<number>): Task<number>;
