@@ -1,4 +1,5 @@
 FROM node:24
+RUN apt-get update && apt-get install --yes tini
 WORKDIR /app
 COPY . .
 ENV PORT=8080

@@ -6,6 +6,7 @@
 import type { Cluster } from '../../cluster/cluster.ts';
 import { hasFakeContainers } from '../../cluster/options/default-parts.ts';
 import { nameOf, namespaceOf } from '../../kubernetes/api/object-meta.ts';
+import { privilegesOf } from '../../kubernetes/kinds/pod/privileges.ts';
 import { containersOf } from '../../kubernetes/kinds/pod/references.ts';
 import type { Container, Pod } from '../../kubernetes/kinds/pod/types.ts';
 import { expand } from '../../kubernetes/kinds/pod/variable-references.ts';
@@ -90,6 +91,7 @@ function surveyContainer({ inspection }: Cluster, group: PodGroup, container: Co
     args: args.map(expanded),
     workingDirectory: workingDir,
     hostname: name,
+    privileges: privilegesOf(container, { spec: group.spec } as Pod),
     mounts: volumeMounts.map(({ mountPath }) => mountPath),
     files: mountedFiles(container, group, lookup),
     execs: notSimulated.exec?.includes(name) ? [] : execsOf(container),

@@ -3,9 +3,9 @@
  * package managers, and each `node_modules` that is copied. If that is not certain, the image has them.
  */
 import { baseName, joinPath } from '../../shell/interpreter/paths.ts';
-import { ignoreRules } from './build-files.ts';
 import type { BuildStep, CopyStep, RunStep } from './build-plan.ts';
 import type { DockerfileImage } from './dockerfile-image.ts';
+import { ignoreRules } from './dockerignore.ts';
 import type { Variables } from './node-options.ts';
 
 /** For each folder with installed packages, whether these include the devDependencies. */

@@ -16,6 +16,7 @@ import {
   withoutAlias,
 } from '../../../platform/nodejs/project-paths.ts';
 import type { PackageManifest, ProjectView } from '../../containers/images/project-launch.ts';
+import { imageFilesOf } from '../container/image-files.ts';
 import { isOmitted, lacksPackage, omittedPackageOf } from './omitted-paths.ts';
 
 /** Returns the content of a file of the container, or null if there is none. */
@@ -36,7 +37,8 @@ const ofPackages = ['tsx', 'cross-env'];
 const extensions = ['', '.js', '.json'];
 
 /** `directory` is the working directory of a process. */
-export function viewOf(project: ContainerProject, directory: string, read: ReadFile): ProjectView {
+export function viewOf(project: ContainerProject, directory: string, given: ReadFile): ProjectView {
+  const read = withDocuments(project, given);
   const { place, mounts, unbuilt, lacks, dialect } = project;
   const main = project.main === null ? null : realpathSync(fileURLToPath(project.main));
   const pathOf = (path: string): string => projectPathOf(place, directory, path);
@@ -62,8 +64,9 @@ export function viewOf(project: ContainerProject, directory: string, read: ReadF
     moduleInProject: (path) => moduleAt(join(place.folder, path), read),
     moduleAt: (path) =>
       extensions.map((each) => pathOf(path + each)).find((file) => read(file) !== null) ?? moduleAt(pathOf(path), read),
-    originOf(given) {
-      const path = pathOf(given);
+    originOf(name) {
+      const path = pathOf(name);
+      if (documentAt(project, path) !== undefined) return 'project';
       if (!isOwn(path) || read(path) === null) return null;
       const isOfProject = isWithin(path, place.folder) && !volumesAround(path).some((at) => isWithin(at, place.folder));
       return isOfProject ? 'project' : 'volume';
@@ -72,8 +75,39 @@ export function viewOf(project: ContainerProject, directory: string, read: ReadF
       const file = binNamed(name, inProject(dirname(pathOf('package.json'))), main);
       return file === null || omittedPackageOf(file, place) !== null ? null : file;
     },
-    firstLineOf: (file) => (read(file) ?? readIfFile(file))?.split('\n', 1)[0] ?? '',
+    firstLineOf: (file) =>
+      byteOrderMarkOf(file) + ((read(file) ?? readIfFile(file))?.split('\n', 1)[0] ?? '').replace(/^\uFEFF/, ''),
+    imageFileOf: (file) => imageFileOf(place, pathOf(file)),
+    mayInstall(program) {
+      const words = place.facts?.programs ?? null;
+      const hasCorepack = /^(?:pnp[mx]|yarn)$/.test(program) && words?.includes('corepack') === true;
+      return words === null || hasCorepack || words.some((word) => word === program || word.startsWith(`${program}-`));
+    },
     package: packageAround,
+  };
+}
+
+/** Returns the content of a file that the Dockerfile itself has, such as a here-document. */
+export function documentAt({ place, mounts }: ContainerProject, path: string): string | undefined {
+  const files = imageFilesOf(place);
+  const isNamed = files?.named.some((file) => file.path === path) === true;
+  return isNamed ? files.additions(mounts).find((file) => file.path === path)?.text : undefined;
+}
+
+export function withDocuments(project: ContainerProject, read: ReadFile): ReadFile {
+  return (path) => documentAt(project, path) ?? read(path);
+}
+
+/** A file that is copied to several places has a known mode only if they agree. */
+function imageFileOf(place: ProjectPlace, path: string): ReturnType<ProjectView['imageFileOf']> {
+  const files = imageFilesOf(place);
+  const entries = files?.imagePathsOf(path).flatMap((each) => files.entryAt(each) ?? []) ?? [];
+  const isKnown =
+    entries.length > 0 && entries.every((each) => each.origin !== 'build' && each.doubtedAt === undefined);
+  const [mode = null, ...others] = new Set(entries.map((each) => each.mode));
+  return {
+    mode: isKnown && others.length === 0 ? mode : null,
+    isConverted: entries.some((each) => each.hasNewLineEnds === true),
   };
 }
 
@@ -96,6 +130,12 @@ export function machinePathsOf(
     if (volume !== undefined) return volume.source + path.slice(volume.at.length);
     return isOmitted(path, place) ? '' : path;
   };
+}
+
+/** A `ReadFile` may drop it. */
+function byteOrderMarkOf(path: string): string {
+  const isThere = existsSync(path) && statSync(path).isFile();
+  return isThere && readFileSync(path, 'utf8').startsWith('\uFEFF') ? '\uFEFF' : '';
 }
 
 export function readIfFile(path: string): string | null {

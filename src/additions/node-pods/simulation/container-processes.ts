@@ -2,8 +2,10 @@
  * The processes of one container in a simulation, or of one `exec` in it. The first process is Node.js, a real server
  * such as PostgreSQL, or the built-in shell, which starts the others. All of them end when the first one ends.
  */
+
 import { must } from '../../../base/assert.ts';
 import type { ChildEvents, ChildProcess, ChildRequest } from '../../../kubernetes/ports/container-thread.ts';
+import type { PodUser } from '../../../kubernetes/ports/image-facts.ts';
 import type { ProgramSpec } from '../../../kubernetes/ports/programs-port.ts';
 import {
   entryPointOf,
@@ -17,6 +19,8 @@ import { baseName } from '../../containers/images/launch.ts';
 import { environmentOf, imagePath } from '../../containers/programs/environment.ts';
 import type { SignalEffect } from '../../shell/interpreter/process.ts';
 import type { ContainerShell } from '../../shell/stand-ins/container-shell.ts';
+import { ContainerUser } from '../container/container-user.ts';
+import { ownerDoubt } from '../projects/dockerfile-doubts.ts';
 import type { OpenProject } from '../projects/dockerfile-project.ts';
 import { checkedLaunch, planContainer, startOfModule } from '../projects/image-project.ts';
 import { viewOf } from '../projects/project-view.ts';
@@ -69,6 +73,7 @@ export class ContainerProcesses {
   readonly isServer: boolean;
   readonly #options: ProcessesOptions;
   readonly #files: ContainerFiles;
+  readonly #user: PodUser;
   readonly #first: ContainerProcess;
   readonly #all = new Set<ContainerProcess>();
   #shell: ContainerShell | undefined;
@@ -79,7 +84,9 @@ export class ContainerProcesses {
     const { spec, image, container } = options;
     this.#options = options;
     this.#files = container === undefined ? image.files : image.files.forProcess(options.newCalls());
-    const { argv, program, env, stopSignal } = this.#plan();
+    const { argv, program, env, stopSignal, user = spec.user } = this.#plan();
+    this.#user = user;
+    this.#files.user = this.#userOf(user);
     const isInit = container === undefined && spec.sharesProcesses !== true;
     const request = { args: argv, env, workingDirectory: this.#files.workingDirectory, pid: 1, isInit };
     const launch = program === null ? this.#launchShell(request) : this.#launch({ ...request, program }, this.#files);
@@ -108,7 +115,11 @@ export class ContainerProcesses {
   }
 
   /** Without a program, the shell runs `argv`. Otherwise these are its arguments. */
-  #plan(): Pick<Request, 'env'> & { argv: readonly string[]; program: Request['program'] | null; stopSignal: string } {
+  #plan(): Pick<Request, 'env' | 'user'> & {
+    argv: readonly string[];
+    program: Request['program'] | null;
+    stopSignal: string;
+  } {
     const { spec, image } = this.#options;
     if (image.content.type === 'project') {
       const plan = planContainer(image.content, spec, (path) => this.#files.textIfFile(path));
@@ -123,6 +134,15 @@ export class ContainerProcesses {
     const own = { env: environmentOf(spec, imagePath, '/root', ofImage), stopSignal: 'SIGTERM' };
     if (!plan.isServer) return { ...own, argv: plan.argv, program: null };
     return { ...own, argv: plan.argv.slice(1), program: { type: 'server', name: baseName(plan.argv[0] ?? '') } };
+  }
+
+  #userOf(user: PodUser): ContainerUser {
+    const { image, world } = this.#options;
+    const place = image.content.type === 'project' ? image.content.project.place : null;
+    return new ContainerUser(user, place, (line, path) => {
+      const { name, reason: text } = ownerDoubt(must(place?.facts, 'only a Dockerfile has lines'), line, path);
+      world.simulation.defer(() => world.simulation.onLeak({ type: 'notice', name, caller: name, text }));
+    });
   }
 
   #launch(request: Request, files: ContainerFiles, input?: () => Promise<Uint8Array | null>): Launch {
@@ -150,7 +170,7 @@ export class ContainerProcesses {
   }
 
   #launchShell({ args, env, workingDirectory, isInit }: Omit<Request, 'program'>): Launch {
-    const { world, spec, address, image, container } = this.#options;
+    const { spec, address, image, container } = this.#options;
     const { content } = image;
     const project = content.type === 'project' ? content.project : null;
     const read = (path: string): string | null => this.#files.textIfFile(path);
@@ -158,7 +178,7 @@ export class ContainerProcesses {
     const ownProgram = async (): Promise<OwnProgram> => {
       const { simulatedShell } = await import('./simulated-shell.ts');
       return (modules) => {
-        const shell = simulatedShell({ ...spec, args, workingDirectory }, address, modules, {
+        const shell = simulatedShell({ ...spec, args, workingDirectory, user: this.#user }, address, modules, {
           env,
           signals: container !== undefined ? 'exec' : isInit ? 'init' : 'shared',
           dialect: content.type === 'project' ? content.project.dialect : content.dialect,
@@ -166,8 +186,7 @@ export class ContainerProcesses {
           viewAt: project && ((folder) => viewOf(project, folder, read)),
           serverCommands: serverCommandsOf(content.type === 'shell' ? content.server : null),
           start: (request, events) => this.#startChild(request, events),
-          unsupported: (text) =>
-            later(() => world.simulation.onLeak({ type: 'notice', name: text, caller: text, text })),
+          unsupported: (text) => this.#reportObstacle(text),
         });
         this.#shell = shell;
         // A loop without waits must let the virtual time pass.
@@ -175,6 +194,14 @@ export class ContainerProcesses {
       };
     };
     return { start: ownStart(args, env, workingDirectory), ownProgram, startsAtOnce: true };
+  }
+
+  /** The container often ends right after this. A test accepts an obstacle in a script by its file and line. */
+  #reportObstacle(text: string): void {
+    const { simulation } = this.#options.world;
+    const [, file, line] = /^(\S+), line (\d+): /.exec(text) ?? [];
+    const name = file === undefined ? text : `${file}:${line}`;
+    simulation.defer(() => unscoped(() => simulation.onLeak({ type: 'obstacle', name, caller: name, text })));
   }
 
   /** Carries out a call of the shell in the next event, after its blocking calls. */
@@ -198,11 +225,14 @@ export class ContainerProcesses {
     };
     this.#afterShell(() => {
       const files = this.#files.forProcess(this.#options.newCalls(), request.workingDirectory);
+      files.user = this.#userOf(request.user ?? this.#user);
       try {
         launch = this.#launch(request, files, async () => child?.read() ?? null);
         child = this.#spawn(launch, request, files, listener);
       } catch (error) {
-        listener.output('stderr', Buffer.from(`${(error as Error).message}\n`));
+        const text = (error as Error).message;
+        this.#reportObstacle(text);
+        listener.output('stderr', Buffer.from(`${text}\n`));
         listener.exited(1);
       }
     });
@@ -223,7 +253,7 @@ export class ContainerProcesses {
   ): ContainerProcess {
     const { world, spec, threw, newLoop, note } = this.#options;
     const process: ContainerProcess = new ContainerProcess({
-      spec,
+      spec: { ...spec, user: files.user.current },
       ...launch,
       files,
       pid,

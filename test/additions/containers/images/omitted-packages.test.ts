@@ -6,7 +6,7 @@ import { packagesBesideProduction } from '../../../../src/additions/containers/i
 const stage = 'FROM node\nWORKDIR /app\nCOPY package.json ./\n';
 
 function besideProduction(lines: string, dockerignore = 'node_modules', npmrc = ''): readonly string[] | null {
-  const image = readDockerfile(stage + lines, '/bin');
+  const image = readDockerfile(stage + lines, { path: '/bin', target: null, scriptsChangeFiles: false });
   if (image.type === 'invalid') throw new Error(image.message);
   return packagesBesideProduction(image, { dockerignore, npmrc });
 }

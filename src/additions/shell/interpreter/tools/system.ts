@@ -50,8 +50,8 @@ const envOptions = optionTable('i,ignore-environment u,unset= 0,null C,chdir= S,
 
 function* env(call: ToolCall): Task<number> {
   const options = readOptions(call.args, envOptions, true);
-  const words = [...(options.value('S')?.split(/\s+/) ?? []), ...options.operands];
-  const end = words.findIndex((word) => !/^\w+=/.test(word));
+  const words = [...(options.value('S')?.match(/\S+/g) ?? []), ...options.operands];
+  const end = words.findIndex((word) => !/^[^=]+=/.test(word));
   const extra = Object.fromEntries(
     words.slice(0, end < 0 ? words.length : end).map((word) => word.split(/=(.*)/s).slice(0, 2) as [string, string]),
   );
@@ -93,9 +93,12 @@ function* xargs(call: ToolCall): Task<number> {
   const placeholder = options.value('I') ?? (options.has('i') ? options.value('i') || '{}' : undefined);
   const path = options.value('a');
   const source = path === undefined ? null : openReader(call, path);
-  const text = yield* readText(source ?? call.stdin, call.memory);
+  const read = yield* readText(source ?? call.stdin, call.memory);
   source?.close();
   const delimiter = options.has('0') ? '\0' : options.value('d');
+  // Only BusyBox takes a carriage return for a blank.
+  const isBusyBox = (call.machine.programs?.dialect ?? 'busybox') === 'busybox';
+  const text = isBusyBox && delimiter === undefined ? read.replaceAll('\r\n', '\n') : read;
   const isByLine = placeholder !== undefined || options.has('L');
   const items = delimiter === undefined ? itemsOf(text, isByLine) : itemsBetween(text, unescaped(delimiter));
   const command = options.operands.length === 0 ? ['echo'] : options.operands;
@@ -125,7 +128,7 @@ function itemsOf(text: string, isByLine: boolean): readonly string[] {
       .split('\n')
       .map((line) => line.trimStart())
       .filter((line) => line !== '');
-  const words = text.match(/(?:"[^"]*"|'[^']*'|\\[\s\S]|[^\s"'\\])+/g) ?? [];
+  const words = text.match(/(?:"[^"]*"|'[^']*'|\\[\s\S]|[^ \t\n"'\\])+/g) ?? [];
   return words.map((word) =>
     word.replaceAll(
       /"([^"]*)"|'([^']*)'|\\([\s\S])/g,
