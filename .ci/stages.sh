@@ -5,11 +5,11 @@ commit_stages=(check package platform clusters judges search)
 stages=(
   "${commit_stages[@]}"
   cores simulated:{1..3}/3 threads:{1..4}/4 external:{1..3}/3 browser differential manual:{1..2}/2
-  postgres isolation redis redissuite nodejs buildkit published versions:{1..2}/2 variants layouts:{1..4}/4 imitations
+  postgres isolation redis redissuite nodejs buildkit launchers published versions:{1..2}/2 variants layouts:{1..4}/4 imitations
   files soak properties scenarios workloads cluster fuzz score mutants counts bugs:{1..12}/12
 )
 # These read no Markdown, so a change of the manual does not outdate their results.
-code_stages=(search differential isolation redissuite nodejs buildkit soak scenarios workloads cluster fuzz score mutants counts bugs)
+code_stages=(search differential isolation redissuite nodejs buildkit launchers soak scenarios workloads cluster fuzz score mutants counts bugs)
 
 cpus=.ci/imitations/cpus
 quick=(! -name '*.slow.test.ts')
@@ -19,7 +19,8 @@ integration=(test -name '*.integration.*')
 need_programs() {
   need kubectl:kubernetes-client etcd:etcd-server etcdctl:etcd-client curl:curl chromium:chromium runc:runc nft:nftables \
     /usr/lib/cni/bridge:containernetworking-plugins redis-cli:redis-tools nginx:nginx h2load:nghttp2-client \
-    pg_createcluster:postgresql redis-server:redis-server cc:build-essential tini:tini dumb-init:dumb-init
+    pg_createcluster:postgresql redis-server:redis-server cc:build-essential tini:tini dumb-init:dumb-init \
+    python3:python3
   # Tests copy busybox into an image, so it must be static.
   if ! command -v busybox > /dev/null || ldd "$(command -v busybox)" &> /dev/null; then install_packages busybox-static; fi
   need_peers kubernetes helm
@@ -112,7 +113,7 @@ stage_external() {
   use_node 24
   export SECOND_RUNS=yes REDIS_SENTINEL=yes
   tests test/external ! -path '*/browser/*' ! -path '*/nodejs/*' ! -path '*/postgres/*' ! -path '*/redis/*' \
-    ! -path '*/buildkit/*' ! -name 'published.*'
+    ! -path '*/buildkit/*' ! -path '*/shells/*' ! -name 'published.*'
 }
 
 stage_browser() {
@@ -167,6 +168,14 @@ stage_buildkit() {
   need_copy PATTERNMATCHER 'moby/patternmatcher'
   use_node 24
   tests test/external/buildkit
+}
+
+stage_launchers() {
+  need_programs
+  use_node 24
+  step_with_network npm install --global --ignore-scripts --no-audit --no-fund --prefix "$scratch/managers" \
+    npm@11.19.1 pnpm@10.34.11 yarn@1.22.22
+  PATH=$scratch/managers/bin:$PATH PROPERTY_SEED=$seed tests test/external/shells
 }
 
 stage_published() {

@@ -33,10 +33,11 @@ import { checkAndCalm } from './calm-period.ts';
 import { idleSteps } from './core/evidence/plan.ts';
 import { gapsOf } from './core/evidence/rule.ts';
 import { LongestGap } from './core/longest-gap.ts';
+import { withLostData } from './core/lost-data.ts';
 import type { MeterReading } from './core/meter.ts';
 import { comparedValues } from './core/names.ts';
 import { notSimulatedResults } from './core/not-simulated.ts';
-import { isBlocked, obstaclesFinding, type Survey, withSurvey } from './core/obstacles.ts';
+import { emptySurvey, isBlocked, obstaclesFinding, type Survey, withSurvey } from './core/obstacles.ts';
 import {
   type CheckResult,
   type Finding,
@@ -54,7 +55,7 @@ import { IncidentLog } from './incident-log.ts';
 import { invariantFinding, invariantsOf, judgeInvariants } from './invariants.ts';
 import { Load } from './load.ts';
 import { MaintenanceWatch } from './maintenance-watch.ts';
-import { surveyPods } from './obstacles.ts';
+import { lostData, surveyPods } from './obstacles.ts';
 import { type CheckedWorkload, checkOptions, type StressOptions, type TestNames } from './options.ts';
 import { PodCrashes, podCrashes } from './pod-crashes.ts';
 import { PodRequests } from './pod-requests.ts';
@@ -107,7 +108,7 @@ export class StressRun {
   #hasSetupFailed = false;
   readonly #maintenance: MaintenanceWatch;
   readonly #subscriptions = new Subscription();
-  #survey: Survey = { obstacles: [], differences: [] };
+  #survey: Survey = emptySurvey;
   #hasEnded = false;
   #onEnd = (): void => {};
   readonly #ended = new Promise<undefined>((resolve) => {
@@ -146,9 +147,12 @@ export class StressRun {
     const begun = Promise.race([this.#begin(), this.#ended]);
     const working = begun.then(() => (this.#hasEnded ? undefined : Promise.race([this.#work(), this.#ended])));
     let logs: readonly string[] = [];
+    let lost: readonly string[] = [];
     const judging = working.then(async (result) => {
       this.#findings.push(...(await this.#incidentResults()));
       this.#findings.push(...notSimulatedResults(this.#cluster.inspection.options.notSimulated));
+      const hasFailed = this.#findings.some(({ outcome }) => outcome === 'violated' || outcome === 'unknown');
+      if (hasFailed) lost = await lostData(this.#cluster, this.#survey, this.#podCrashes);
       logs = await this.#logsOfPods();
       return result;
     });
@@ -162,7 +166,7 @@ export class StressRun {
       seconds: this.#load.durationMs / 1_000,
       workloads: workloads.map((each) => figuresOf(each, each.meter.total(this.#load.workedMsOf(each)))),
       // All else that went wrong can follow from an obstacle.
-      findings: isBlocked(this.#survey) ? [obstaclesFinding(this.#survey)] : [...this.#findings],
+      findings: isBlocked(this.#survey) ? [obstaclesFinding(this.#survey)] : withLostData(this.#findings, lost),
       slowMasters: this.#slowMasters.found(),
       faults: report,
       history: workloads.flatMap(({ histories }) => histories.kept),

@@ -8,6 +8,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { ChildRequest } from '../../../kubernetes/ports/container-thread.ts';
+import { variablesOfImage } from '../../../kubernetes/ports/server-catalog.ts';
 import type { CheckedContainer, ContainerCheck } from '../../../lab/common/lab-additions.ts';
 import { parseReference } from '../../../node/images/reference.ts';
 import { asShellPath, isWithin } from '../../../platform/nodejs/project-paths.ts';
@@ -18,6 +19,7 @@ import { findImage } from '../../containers/programs/images.ts';
 import { dockerfileIn, type OpenProject, shownPath } from './dockerfile-project.ts';
 import { type ContainerPlan, checkedOptions, openProject, planContainer, warnOnce } from './image-project.ts';
 import { rootProblemOf } from './image-user.ts';
+import { newerNode } from './newer-versions.ts';
 import { isOmitted } from './omitted-paths.ts';
 import { addOnProblems, installProblems, spawnerProblem } from './package-checks.ts';
 import type { ContainerCommand } from './project-place.ts';
@@ -25,6 +27,7 @@ import { documentAt, projectPathOf, type ReadFile, readIfFile, viewOf, withDocum
 import {
   missingImage,
   planShellImage,
+  type ShellImage,
   serverCommandsOf,
   simulatedImageOf,
   unmappedRemedy,
@@ -72,6 +75,7 @@ function checkImage(
   if (found.type === 'module')
     return checkProject(openProject(found.url, container, container.mounts), container, isSimulated);
   if (!isSimulated) {
+    if (found.type === 'node') return { ...nothing, differences: newerNode(image) };
     const isKnown = found.type !== 'unknown' || parseReference(image) !== null;
     return isKnown
       ? nothing
@@ -79,14 +83,17 @@ function checkImage(
   }
   const own = simulatedImageOf(image, images);
   if (own.type !== 'shell') return own.type === 'refused' ? refusing(own.message) : nothing;
-  return combined(container, (spec) => {
-    const plan = planShellImage(own, spec);
-    if (plan.type === 'refused') return { refusal: plan.message, started: [], problems: [] };
-    const place = { workingDirectory: spec.workingDirectory || '/', look: (path: string) => inVolume(container, path) };
-    const programs = { dialect: own.dialect, viewAt: null, serverCommands: serverCommandsOf(own.server) };
-    const env = environmentOf(spec, imagePath, '/root');
-    return { refusal: null, ...rehearse({ argv: plan.argv, env, tools: networkCommands, ...place, ...programs }) };
-  });
+  return combined(container, (spec) => predictShellImage(own, spec, container));
+}
+
+export function predictShellImage(own: ShellImage, spec: ContainerCommand, container: CheckedContainer): Prediction {
+  const plan = planShellImage(own, spec);
+  if (plan.type === 'refused') return { refusal: plan.message, started: [], problems: [] };
+  const workingDirectory = spec.workingDirectory || (own.server?.workingDirectory ?? '/');
+  const place = { workingDirectory, look: (path: string) => inVolume(container, path) };
+  const programs = { dialect: own.dialect, viewAt: null, serverCommands: serverCommandsOf(own.server) };
+  const env = environmentOf(spec, imagePath, '/root', variablesOfImage(own.server, container.image));
+  return { refusal: null, ...rehearse({ argv: plan.argv, env, tools: networkCommands, ...place, ...programs }) };
 }
 
 function refusing(message: string): ContainerCheck {
@@ -115,7 +122,11 @@ function checkProject(opened: OpenProject, container: CheckedContainer, isSimula
   const warning = dockerfileWarning(opened, container);
   const differences =
     warning === null ? opened.doubts : [{ name: `the image ${container.image} runs as a module`, reason: warning }];
-  return { refusals, problems: [...ofPackages, ...problems], differences };
+  return {
+    refusals,
+    problems: [...ofPackages, ...problems],
+    differences: [...differences, ...newerNode(opened.baseImage ?? '')],
+  };
 }
 
 function moduleProblems(

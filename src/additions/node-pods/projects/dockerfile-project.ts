@@ -8,7 +8,7 @@ import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'n
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { utf8Text } from '../../../base/bytes.ts';
-import type { ContainerProject, Omissions } from '../../../kubernetes/ports/container-thread.ts';
+import type { ContainerProject, Omissions, ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
 import type { ImageFacts } from '../../../kubernetes/ports/image-facts.ts';
 import type { Doubt } from '../../../lab/stress/core/evidence/rule.ts';
 import { asShellPath, foldersAround, isWithin, packageFolderOf } from '../../../platform/nodejs/project-paths.ts';
@@ -21,17 +21,21 @@ import {
 import { rootOwner } from '../../containers/images/image-accounts.ts';
 import type { ImageConfig } from '../../containers/images/manifest.ts';
 import { canBuild, namesIn } from '../../containers/images/omitted-files.ts';
+import { packagesBesideProduction } from '../../containers/images/omitted-packages.ts';
 import { type BuildContext, layoutOf, type ProjectLayout } from '../../containers/images/project-layout.ts';
 import { imagePath } from '../../containers/programs/environment.ts';
 import { joinPath } from '../../shell/interpreter/paths.ts';
+import { developmentPackages } from './development-packages.ts';
 import { doubtsOf, unpacksArchive } from './dockerfile-doubts.ts';
 import { isFreeFor } from './project-place.ts';
-import { manifestIn, readIfFile } from './project-view.ts';
+import { manifestIn, projectPathOf, readIfFile } from './project-view.ts';
 
 export interface OpenProject {
   readonly project: ContainerProject;
   /** Null if the image is mapped to a module. */
   readonly config: ImageConfig | null;
+  /** What the Dockerfile builds on. */
+  readonly baseImage?: string;
   /** What its Dockerfile does that the container cannot have. */
   readonly doubts: readonly Doubt[];
   /** Ends a message with the stage that is used, if the Dockerfile has a choice. */
@@ -88,15 +92,21 @@ export function openDockerfileProject(url: string, asked: string, mounts: readon
     .filter((copy) => isFree(copy.path))
     .toReversed();
   const alias = layout.alias === null ? null : resolve(layout.alias);
-  const omitted =
-    file === undefined
-      ? {}
-      : { omissions: omissionsOf(image, file, folder, layout), facts: factsOf(image, shown, layout) };
   const workingDirectory = resolve(layout.workingDirectory);
-  const place = { folder, alias, copies, workingDirectory, ...omitted };
+  const bare = { folder, alias, copies, workingDirectory };
+  const place =
+    file === undefined
+      ? bare
+      : { omissions: omissionsOf(image, file, bare, layout), facts: factsOf(image, shown, layout), ...bare };
   const unbuilt = layout.unbuilt.map((source) => source.slice(1));
   const project = { place, main: null, mounts, unbuilt, lacks, dialect };
-  return { config, project, doubts: doubtsOf(image, place), stageNote: stageNoteOf(image, shown, target !== null) };
+  return {
+    config,
+    baseImage: image.base.image,
+    project,
+    doubts: doubtsOf(image, place),
+    stageNote: stageNoteOf(image, shown, target !== null),
+  };
 }
 
 /** Returns a path as it would stand in the option `images`. */
@@ -129,11 +139,16 @@ function factsOf(image: DockerfileImage, file: string, { root }: ProjectLayout):
 }
 
 /** As in Docker, rules beside the Dockerfile take precedence. */
-function omissionsOf(image: DockerfileImage, file: string, folder: string, layout: ProjectLayout): Omissions {
+function omissionsOf(image: DockerfileImage, file: string, place: ProjectPlace, layout: ProjectLayout): Omissions {
+  const { folder, workingDirectory } = place;
+  const dockerignore = readIfFile(`${file}.dockerignore`) ?? readIfFile(join(folder, '.dockerignore')) ?? '';
+  const named = packagesBesideProduction(image, { dockerignore, npmrc: readIfFile(join(folder, '.npmrc')) ?? '' });
+  const projects = new Set([folder, dirname(projectPathOf(place, workingDirectory, 'package.json'))]);
   const runs = image.stages.flatMap((stage) => stage?.runs ?? []);
   const manifests = [folder, dirname(file)].flatMap((each) => readIfFile(join(each, 'package.json')) ?? []);
   return {
-    dockerignore: readIfFile(`${file}.dockerignore`) ?? readIfFile(join(folder, '.dockerignore')) ?? '',
+    dockerignore,
+    packages: named === null ? [] : developmentPackages([...projects], named),
     copied: layout.copied,
     named: namesIn(runs),
     lastStageBuilds: layout.bringsMore || canBuild(image.runs, manifests) || image.steps.some(unpacksArchive),

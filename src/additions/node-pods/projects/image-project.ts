@@ -15,14 +15,17 @@ import type {
   ProjectPlace,
 } from '../../../kubernetes/ports/container-thread.ts';
 import type { PodUser } from '../../../kubernetes/ports/image-facts.ts';
+import { asShellPath } from '../../../platform/nodejs/project-paths.ts';
 import { homeOf } from '../../containers/images/image-accounts.ts';
 import { commandLineOf } from '../../containers/images/launch.ts';
 import { type NodeOptions, nodeOptionsOf, type Refusal, type Variables } from '../../containers/images/node-options.ts';
 import { type ProjectLaunch, planCommand, planMappedLaunch } from '../../containers/images/project-launch.ts';
 import { environmentOf, imagePath } from '../../containers/programs/environment.ts';
 import { signalNamed } from '../../shell/interpreter/process.ts';
+import { exportedByShell } from '../../shell/interpreter/sh.ts';
 import { isBuildable, type OpenProject, openDockerfileProject } from './dockerfile-project.ts';
 import { userOf } from './image-user.ts';
+import { lacksPackage } from './omitted-paths.ts';
 import { type ContainerCommand, placeProject } from './project-place.ts';
 import { projectPathOf, type ReadFile, viewOf, withDocuments } from './project-view.ts';
 
@@ -71,8 +74,11 @@ export function planContainer(opened: OpenProject, spec: ContainerCommand, read:
     view.main === null || spec.image === null
       ? planCommand(argv, view, folders)
       : planMappedLaunch(spec, view.main, view, folders);
+  const isAfterShell = launch.type !== 'refused' && launch.isAfterShell === true;
+  const folder = asShellPath(project.place.workingDirectory);
+  const passed = isAfterShell ? exportedByShell(env, project.dialect ?? 'dash', folder) : env;
   const noted = launch.type === 'refused' ? { ...launch, message: launch.message + stageNote } : launch;
-  return { launch: noted, user, env, stopSignal: signalNamed(config?.stopSignal ?? '') ?? 'SIGTERM' };
+  return { launch: noted, user, env: passed, stopSignal: signalNamed(config?.stopSignal ?? '') ?? 'SIGTERM' };
 }
 
 /** Throws an error with a message for users. */
@@ -95,7 +101,11 @@ export function startOfModule(
   const place = { ...shared, workingDirectory };
   const options = checkedOptions(execArgv, env, (file) => read(projectPathOf(place, directory, file)));
   const isMapped = main !== null && path === realpathSync(fileURLToPath(main));
-  return { url: isMapped ? main : pathToFileURL(path).href, isMapped, args, execArgv, place, ...options };
+  if (options.resolver === 'tsx' && lacksPackage(place, 'tsx'))
+    throw new Error("Cannot find package 'tsx', because the image has no devDependencies: move it to dependencies");
+  // TypeScript that is mapped without its Dockerfile stands for what a build makes of it.
+  const resolver = main !== null && /\.[cm]?tsx?$/.test(path) ? 'tsx' : options.resolver;
+  return { url: isMapped ? main : pathToFileURL(path).href, isMapped, args, execArgv, place, ...options, resolver };
 }
 
 /** Reads the options of Node.js. Throws an error with a message for users. */

@@ -17,7 +17,7 @@ import {
 } from '../../../platform/nodejs/project-paths.ts';
 import type { PackageManifest, ProjectView } from '../../containers/images/project-launch.ts';
 import { imageFilesOf } from '../container/image-files.ts';
-import { isOmitted } from './omitted-paths.ts';
+import { isOmitted, lacksPackage, omittedPackageOf } from './omitted-paths.ts';
 
 /** Returns the content of a file of the container, or null if there is none. */
 export type ReadFile = (path: string) => string | null;
@@ -28,8 +28,12 @@ export interface Manifest extends PackageManifest {
   readonly dependencies?: object;
   readonly devDependencies?: object;
   readonly optionalDependencies?: object;
+  readonly peerDependencies?: object;
+  readonly workspaces?: readonly string[] | { readonly packages: readonly string[] };
 }
 
+/** The shell has these in place of the bins of packages. */
+const ofPackages = ['tsx', 'cross-env'];
 const extensions = ['', '.js', '.json'];
 
 /** `directory` is the working directory of a process. */
@@ -53,7 +57,7 @@ export function viewOf(project: ContainerProject, directory: string, given: Read
   return {
     main,
     unbuilt,
-    lacks,
+    lacks: [...lacks, ...ofPackages.filter((name) => lacksPackage(place, name))],
     hasShell: dialect !== null,
     nodeVersion: process.version,
     readsArguments: () => /\b(?:container|args|argv|parseArgs)\b/.test(readIfFile(main ?? '') ?? ''),
@@ -67,8 +71,12 @@ export function viewOf(project: ContainerProject, directory: string, given: Read
       const isOfProject = isWithin(path, place.folder) && !volumesAround(path).some((at) => isWithin(at, place.folder));
       return isOfProject ? 'project' : 'volume';
     },
-    binNamed: (name) => binNamed(name, inProject(dirname(pathOf('package.json'))), main),
-    firstLineOf: (file) => (read(file) ?? readIfFile(file))?.split('\n', 1)[0] ?? '',
+    binNamed(name) {
+      const file = binNamed(name, inProject(dirname(pathOf('package.json'))), main);
+      return file === null || omittedPackageOf(file, place) !== null ? null : file;
+    },
+    firstLineOf: (file) =>
+      byteOrderMarkOf(file) + ((read(file) ?? readIfFile(file))?.split('\n', 1)[0] ?? '').replace(/^\uFEFF/, ''),
     imageFileOf: (file) => imageFileOf(place, pathOf(file)),
     mayInstall(program) {
       const words = place.facts?.programs ?? null;
@@ -99,7 +107,7 @@ function imageFileOf(place: ProjectPlace, path: string): ReturnType<ProjectView[
   const [mode = null, ...others] = new Set(entries.map((each) => each.mode));
   return {
     mode: isKnown && others.length === 0 ? mode : null,
-    mayBeEdited: !isKnown || entries.some((each) => each.editedAt !== undefined || each.hasNewLineEnds === true),
+    isConverted: entries.some((each) => each.hasNewLineEnds === true),
   };
 }
 
@@ -122,6 +130,12 @@ export function machinePathsOf(
     if (volume !== undefined) return volume.source + path.slice(volume.at.length);
     return isOmitted(path, place) ? '' : path;
   };
+}
+
+/** A `ReadFile` may drop it. */
+function byteOrderMarkOf(path: string): string {
+  const isThere = existsSync(path) && statSync(path).isFile();
+  return isThere && readFileSync(path, 'utf8').startsWith('\uFEFF') ? '\uFEFF' : '';
 }
 
 export function readIfFile(path: string): string | null {

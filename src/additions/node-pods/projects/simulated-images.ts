@@ -29,10 +29,16 @@ export function simulatedImageOf(image: string, images: Readonly<Record<string, 
   if (found.type === 'module')
     return existsSync(fileURLToPath(found.url)) ? { type: 'mapped', url: found.url } : missingImage(found.url);
   if (found.type === 'builtIn' && (found.name === 'shell' || found.server !== undefined))
-    return { type: 'shell', dialect: /alpine|busybox/.test(image) ? 'busybox' : 'dash', server: found.server ?? null };
+    return { type: 'shell', dialect: dialectOf(image, found.server !== undefined), server: found.server ?? null };
   return refused(
     `a pod in simulation cannot use the image "${image}": ${unmappedRemedy(image, images)}, or leave out the option simulated`,
   );
+}
+
+/** An image that names no release of Debian is taken for the current one. */
+function dialectOf(image: string, isServer: boolean): ShellImage['dialect'] {
+  if (/alpine/.test(image) || (!isServer && !/debian|ubuntu/.test(image))) return 'busybox';
+  return /bookworm|bullseye|buster|debian:1[0-2]\b|ubuntu/.test(image) ? 'dash' : 'newDash';
 }
 
 export function missingImage(url: string): Refusal {

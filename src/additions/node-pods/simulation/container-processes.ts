@@ -7,7 +7,12 @@ import { must } from '../../../base/assert.ts';
 import type { ChildEvents, ChildProcess, ChildRequest } from '../../../kubernetes/ports/container-thread.ts';
 import type { PodUser } from '../../../kubernetes/ports/image-facts.ts';
 import type { ProgramSpec } from '../../../kubernetes/ports/programs-port.ts';
-import { entryPointOf, serverClients, serverOfTool } from '../../../kubernetes/ports/server-catalog.ts';
+import {
+  entryPointOf,
+  serverClients,
+  serverOfTool,
+  variablesOfImage,
+} from '../../../kubernetes/ports/server-catalog.ts';
 import { unscoped } from '../../../platform/nodejs/scopes/scope.ts';
 import type { SystemCalls } from '../../../runtime/sim/disk/system-calls.ts';
 import { baseName } from '../../containers/images/launch.ts';
@@ -125,7 +130,8 @@ export class ContainerProcesses {
     }
     const plan = planShellImage(image.content, spec);
     if (plan.type === 'refused') throw new Error(`cannot run the command: ${plan.message}`);
-    const own = { env: environmentOf(spec, imagePath, '/root'), stopSignal: 'SIGTERM' };
+    const ofImage = variablesOfImage(image.content.server, image.name);
+    const own = { env: environmentOf(spec, imagePath, '/root', ofImage), stopSignal: 'SIGTERM' };
     if (!plan.isServer) return { ...own, argv: plan.argv, program: null };
     return { ...own, argv: plan.argv.slice(1), program: { type: 'server', name: baseName(plan.argv[0] ?? '') } };
   }
@@ -164,7 +170,7 @@ export class ContainerProcesses {
   }
 
   #launchShell({ args, env, workingDirectory, isInit }: Omit<Request, 'program'>): Launch {
-    const { world, spec, address, image, container } = this.#options;
+    const { spec, address, image, container } = this.#options;
     const { content } = image;
     const project = content.type === 'project' ? content.project : null;
     const read = (path: string): string | null => this.#files.textIfFile(path);
@@ -180,8 +186,7 @@ export class ContainerProcesses {
           viewAt: project && ((folder) => viewOf(project, folder, read)),
           serverCommands: serverCommandsOf(content.type === 'shell' ? content.server : null),
           start: (request, events) => this.#startChild(request, events),
-          unsupported: (text) =>
-            later(() => world.simulation.onLeak({ type: 'notice', name: text, caller: text, text })),
+          unsupported: (text) => this.#reportObstacle(text),
         });
         this.#shell = shell;
         // A loop without waits must let the virtual time pass.
@@ -189,6 +194,14 @@ export class ContainerProcesses {
       };
     };
     return { start: ownStart(args, env, workingDirectory), ownProgram, startsAtOnce: true };
+  }
+
+  /** The container often ends right after this. A test accepts an obstacle in a script by its file and line. */
+  #reportObstacle(text: string): void {
+    const { simulation } = this.#options.world;
+    const [, file, line] = /^(\S+), line (\d+): /.exec(text) ?? [];
+    const name = file === undefined ? text : `${file}:${line}`;
+    simulation.defer(() => unscoped(() => simulation.onLeak({ type: 'obstacle', name, caller: name, text })));
   }
 
   /** Carries out a call of the shell in the next event, after its blocking calls. */
@@ -217,7 +230,9 @@ export class ContainerProcesses {
         launch = this.#launch(request, files, async () => child?.read() ?? null);
         child = this.#spawn(launch, request, files, listener);
       } catch (error) {
-        listener.output('stderr', Buffer.from(`${(error as Error).message}\n`));
+        const text = (error as Error).message;
+        this.#reportObstacle(text);
+        listener.output('stderr', Buffer.from(`${text}\n`));
         listener.exited(1);
       }
     });

@@ -7,7 +7,10 @@ import { defaultServiceNetwork } from '../../../base/service-network.ts';
 import { isPermitted, unlimited } from '../../../kubernetes/ports/connection-rules.ts';
 import { type ConnectionLimits, type RouteChanges, routeKey } from '../../../kubernetes/ports/routes.ts';
 import { RouteTable } from '../../../node/network/route-table.ts';
-import type { Router } from '../network/socket-stack.ts';
+import type { LookupGuard, Router } from '../network/socket-stack.ts';
+
+/** A pod that the API no longer has never gets its policies, so its queries are let through after this time. */
+const policyWaitMs = 2_000;
 
 export class NodeRoutes {
   readonly #table: RouteTable;
@@ -15,6 +18,10 @@ export class NodeRoutes {
   #limits: ConnectionLimits = null;
   /** The connections that wait for the first routes. */
   #waiting: (() => void)[] | null = [];
+  /** The queries of new pods, whose policies have yet to be evaluated. */
+  readonly #queries: (() => void)[] = [];
+  /** By their addresses. */
+  readonly #waitingSinceMs = new Map<string, number>();
 
   constructor(random: Random, nowMs: () => number) {
     this.#table = new RouteTable(random);
@@ -25,9 +32,22 @@ export class NodeRoutes {
     const waiting = this.#waiting ?? [];
     this.#table.apply(changes);
     if (changes.limits !== undefined) this.#limits = changes.limits;
+    for (const retry of this.#queries.splice(0)) retry();
     if (!changes.isWhole) return;
     this.#waiting = null;
     for (const retry of waiting) retry();
+  }
+
+  mayLookUp(client: string, ...[found]: Parameters<LookupGuard>): void {
+    const rules = this.#limits === null ? unlimited : this.#limits[client];
+    if (rules !== undefined) {
+      this.#waitingSinceMs.delete(client);
+      return found(rules.isNameServerDenied !== true);
+    }
+    const sinceMs = this.#waitingSinceMs.get(client) ?? this.#nowMs();
+    this.#waitingSinceMs.set(client, sinceMs);
+    if (this.#nowMs() - sinceMs > policyWaitMs) found(true);
+    else this.#queries.push(() => this.mayLookUp(client, found));
   }
 
   route(client: string, ...[protocol, to, found]: Parameters<Router>): void {

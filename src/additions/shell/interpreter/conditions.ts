@@ -6,11 +6,12 @@ import { calculate } from './arithmetic.ts';
 import { type Expander, expandExpression, expandPattern, expandText } from './expand.ts';
 import { Expression } from './expression.ts';
 import { matchesPattern } from './pattern.ts';
-import type { Condition } from './syntax.ts';
+import { report } from './problems.ts';
+import type { Condition, Word } from './syntax.ts';
 import type { Task } from './tasks.ts';
-import type { Shell } from './tool.ts';
+import { type Shell, UnsupportedError } from './tool.ts';
 
-type Judging = Expander & Pick<Shell, 'runArgv'>;
+type Judging = Expander & Shell;
 
 const numeric: Readonly<Record<string, (left: number, right: number) => boolean>> = {
   '-eq': (left, right) => left === right,
@@ -30,10 +31,21 @@ export function* isMet(shell: Judging, condition: Condition): Task<boolean> {
     case 'not':
       return !(yield* isMet(shell, condition.operand));
     case 'unary':
-      return yield* judgeOne(shell, condition.operator, yield* expandText(shell, condition.operand));
+      return yield* judgeOne(shell, condition.operator, yield* operandOf(shell, condition.operand, condition.operator));
     case 'binary':
       return yield* compare(shell, condition);
   }
+}
+
+/** For BusyBox, `[[` is an ordinary command, whose unquoted arguments are split into fields. */
+function* operandOf(shell: Judging, word: Word, operator: string): Task<string> {
+  const text = yield* expandText(shell, word);
+  const isSplit = word.every(({ isQuoted }) => !isQuoted) && (text === '' ? operator !== '-z' : /\s/.test(text));
+  if (isSplit && !shell.state.isBash && shell.machine.programs !== undefined) {
+    const message = 'an empty variable or one with spaces is not supported in [[ of BusyBox: put it in double quotes';
+    yield* report(shell, new UnsupportedError(message, { hasRemedy: true }));
+  }
+  return text;
 }
 
 function* judgeOne(shell: Judging, operator: string, text: string): Task<boolean> {
@@ -48,7 +60,7 @@ function* compare(
   { operator, left, right }: Extract<Condition, { readonly type: 'binary' }>,
 ): Task<boolean> {
   const { state } = shell;
-  const text = yield* expandText(shell, left);
+  const text = yield* operandOf(shell, left, operator);
   switch (operator) {
     case '=':
     case '==':

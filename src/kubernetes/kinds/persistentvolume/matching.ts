@@ -50,12 +50,12 @@ export function isVolumeModeEqual(volume: PersistentVolume, claim: PersistentVol
   return (volume.spec?.volumeMode ?? 'Filesystem') === (claim.spec?.volumeMode ?? 'Filesystem');
 }
 
-export function hasAccessModes(volume: PersistentVolume, claim: PersistentVolumeClaim): boolean {
+function hasAccessModes(volume: PersistentVolume, claim: PersistentVolumeClaim): boolean {
   const modes = volume.spec?.accessModes ?? [];
   return (claim.spec?.accessModes ?? []).every((mode) => modes.includes(mode));
 }
 
-export function isLargeEnough(volume: PersistentVolume, claim: PersistentVolumeClaim): boolean {
+function isLargeEnough(volume: PersistentVolume, claim: PersistentVolumeClaim): boolean {
   return compareQuantities(capacityOf(volume), sizeOf(claim)) >= 0;
 }
 
@@ -67,4 +67,12 @@ export function suits(volume: PersistentVolume, claim: PersistentVolumeClaim): b
   if (isBeingDeleted(volume) || !isLargeEnough(volume, claim)) return false;
   if (!hasAccessModes(volume, claim) || !isVolumeModeEqual(volume, claim)) return false;
   return (volume.spec?.volumeAttributesClassName ?? '') === (claim.spec?.volumeAttributesClassName ?? '');
+}
+
+/** Returns why a claim cannot be bound to the volume that it names, or null. */
+export function mismatchOf(claim: PersistentVolumeClaim, volume: PersistentVolume): string | null {
+  if (!isLargeEnough(volume, claim)) return 'requested PV is too small';
+  if (classNameOf(volume) !== classNameOf(claim)) return 'storageClassName does not match';
+  if (!isVolumeModeEqual(volume, claim)) return 'incompatible volumeMode';
+  return hasAccessModes(volume, claim) ? null : 'incompatible accessMode';
 }
