@@ -193,7 +193,7 @@ function addCompareCommand(lab: Command, take: (request: LabRequest) => void): v
     )
     .option(
       '--clients <list>',
-      'number of clients in each region: eu:10,asia:10 (default: 10 in each, fewer with each-failure)',
+      'number of clients in each region: eu:10,asia:10, or here:10 without regions (default: 10 in each)',
       clientList,
     )
     .option('--regions <file>', 'a YAML file with roundTripMs, the round-trip times between regions')

@@ -16,7 +16,7 @@ import { isStore } from '../replay/core/participants.ts';
 import type { Recording } from '../reports/core/picture/recording.ts';
 import { gapsOf, longestOf } from './core/downtime.ts';
 import { regionOf } from './core/regions.ts';
-import { type DesignRun, masterSites, needlessElections } from './core/run.ts';
+import { type DesignRun, masterSites, needlessElections, wasUnsent } from './core/run.ts';
 import { faultsOf, hasTurns, type PlanResult, runPlan } from './design-faults.ts';
 import { type Layout, Placement, placeMembers } from './layout.ts';
 import { type Load, runLoad } from './load.ts';
@@ -128,6 +128,7 @@ async function measureLoad(
   });
   return {
     ...load,
+    failures: load.failures.map((failure) => (wasUnsent(failure, faults) ? { ...failure, isUnclear: false } : failure)),
     failed: load.failures.length,
     withoutServiceMs: longestOf(gapsOf(load)).ms,
     needlessElections: needlessElections(deposedMs, faults),

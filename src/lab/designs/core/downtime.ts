@@ -6,7 +6,7 @@ import type { DesignFault, DesignRun, Operation } from './run.ts';
 /** The time between two successes. */
 export interface Gap {
   readonly fromMs: number;
-  /** When the second success was overdue, or else when it came. A fault that is over by then has not caused the gap. */
+  /** When the second success was overdue, or else when it came. The fault that began last before that has caused it. */
   readonly overdueMs: number;
   readonly untilMs: number;
   /** True if the clients gave up before the second success. */
@@ -26,6 +26,8 @@ type Load = Pick<DesignRun, 'operations' | 'failures' | 'lastedMs' | 'untilMs'>;
  * latest.
  */
 const patienceMaxMs = 1_000;
+/** Faults that begin within this time share their effects. */
+const simultaneousMs = 50;
 
 /** Returns the gaps in which no client had a success. */
 export function gapsOf(load: Load): readonly Gap[] {
@@ -71,13 +73,10 @@ export function longestOf(gaps: readonly Gap[]): RunDowntime {
   return { ms, isAtLeast: gaps.some(({ isOpen }) => isOpen) };
 }
 
-/** Returns when a fault is over and the next one has begun. What happens until then is a result of this one. */
+/** Returns when the next fault begins. What happens until then is a result of this one. */
 export function aftermathEndMs(fault: DesignFault, faults: readonly DesignFault[]): number {
-  const nextMs = faults.reduce(
-    (least, { fromMs }) => (fromMs > fault.fromMs ? Math.min(least, fromMs) : least),
-    Infinity,
-  );
-  return Math.max(fault.untilMs, nextMs);
+  const later = faults.filter(({ fromMs }) => fromMs > fault.fromMs + simultaneousMs);
+  return later.reduce((least, { fromMs }) => Math.min(least, fromMs), Infinity);
 }
 
 /** Returns the gaps that a fault can have caused. */

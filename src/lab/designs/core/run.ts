@@ -2,7 +2,9 @@
  * The result of one run of `compare`, which measures one design (a named set of cluster options) with one seed, and the
  * pure functions that compute parts of it.
  */
+
 import type { InjectedFault } from '../../../cluster/faults/core/report.ts';
+import { clientsIn } from '../../../cluster/faults/core/site-clients.ts';
 import type { Regions } from './regions.ts';
 
 /** A successful client operation. */
@@ -101,6 +103,14 @@ export function needlessElections(deposedMs: readonly number[], faults: readonly
     if (index !== -1) left.splice(index, 1);
   }
   return left.length;
+}
+
+/** Returns whether an operation was due while its client was killed or paused with its site. */
+export function wasUnsent({ atMs, region }: FailedOperation, faults: readonly DesignFault[]): boolean {
+  const stops = faults.filter(
+    ({ fault, targets }) => /^(kill|pause)$/.test(fault) && targets.includes(clientsIn(region)),
+  );
+  return stops.some(({ fromMs, untilMs }) => atMs >= fromMs && atMs < untilMs);
 }
 
 /** Returns the number of masters in each site that has some, and whether the others have a majority without it. */

@@ -30,7 +30,12 @@ export function designTables(rows: readonly DesignRow[]): readonly LabelledTable
   const regions = Object.keys(rows[0]?.latency ?? {});
   const ofFaults = rows.map(({ design, faults }): LabelledTable => {
     const label = `Downtime by fault, for ${design}`;
-    return { label, heading: `${label} (median / worst run):`, keys: 1, table: faultsTable(faults, regions) };
+    return {
+      label,
+      heading: `${label} (the median, and the worst run if it differs):`,
+      keys: 1,
+      table: faultsTable(faults, regions),
+    };
   });
   const phases = rows.flatMap(({ design, phases: own }) => own.map((phase) => ({ design, ...phase })));
   return [
@@ -135,7 +140,7 @@ function propertiesTable(rows: readonly DesignRow[]): Table {
     ...when<DesignRow>(
       rows.some(({ sites }) => sites.length > 0),
       ['Masters in', ({ sites }) => sites.map((site) => `${site.name} ${site.masters}`).join(', ')],
-      ['Sites that may fail', (row) => mayFail(row) || 'none'],
+      ['Survives the loss of', (row) => mayFail(row) || 'none'],
     ),
   ]);
 }
@@ -148,7 +153,7 @@ function when<Row>(areShown: boolean, ...columns: readonly Column<Row>[]): reado
 export function tableLegend(runs: readonly DesignRun[]): string {
   const seeds = new Set(runs.map(({ seed }) => seed)).size;
   const own = Object.hasOwn(runs[0]?.operations ?? {}, onlyRegion) ? '"For one client"' : '"In" a region';
-  const figures = `Downtime is the longest time in which no client had a success.\n${own}, it is the longest wait of any single client.\nFigures are medians of ${countText(seeds, 'run')}, and "Max" is the worst run.`;
+  const figures = `Downtime is the longest time in which no client had a success.\n${own}, it is the longest wait of any single client.\nFigures are medians of ${countText(seeds, 'run')}${seeds === 2 ? ', which is the higher one' : ''}, and "Max" is the worst run.`;
   if (seeds < 2) return `${figures}\nOne run does not show the variance. Use more seeds to compare designs.`;
   if (seeds < confidentSamples)
     return `${figures}\nIn brackets: the range of the runs. A 95% confidence interval needs at least ${confidentSamples} seeds.`;

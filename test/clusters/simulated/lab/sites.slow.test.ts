@@ -160,6 +160,22 @@ test('a fault gets no blame for the next one, and two steps with the same words 
   expect(faults.map(({ leaders }) => leaders[0].to)).toEqual(['master-0 in a', expect.any(String), null]);
 });
 
+test('a long fault gets no blame for one that begins during it', async () => {
+  const steps = [
+    { at: '1s', for: '5s', kill: 'master-2' },
+    { at: '2s', for: '2s', kill: 'leader' },
+  ];
+  const { faults } = (await reportOf({}, {}, { faults: { steps } })).rows()[0];
+  expect(faults.map(({ withoutService }) => withoutService.worst > 1_000)).toEqual([false, true]);
+  expect(faults[0].leaders).toMatchObject([{ from: 'master-0 in a', to: 'master-0 in a' }]);
+});
+
+test('the operations of clients that are dead have certainly failed', async () => {
+  const { failed, unclear } = (await reportOf({ kill: 'site c' }, { sites: ['a'] }, { workload: undefined })).rows()[0];
+  expect(failed.median).toBeGreaterThanOrEqual(39);
+  expect(unclear.median).toBeLessThanOrEqual(1);
+});
+
 test('the page does not recommend a design for the one site that it serves', async () => {
   const faults = { steps: [{ at: '1s', isolate: 'site a', for: '4s' }] };
   const designs = { spread: bare, lopsided: { ...bare, sites: ['a', 'a', 'b'] } };
