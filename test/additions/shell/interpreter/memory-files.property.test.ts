@@ -112,7 +112,16 @@ test.runIf(has('symbolicLinks'))('the in-memory and the real file system agree o
       const root = join(folder, String(count));
       const store = new MemoryStore();
       const memory = new MemoryFiles({ root: memoryFolder(store, 0), mounts: new Map(), nowMs: () => 0 });
-      const machine = new ShellFiles(new ContainerPaths({ root, mounts: [], onlyWritableFile: null }), '/');
+      const machine = new ShellFiles(
+        new ContainerPaths({
+          root,
+          mounts: [],
+          onlyWritableFile: null,
+          user: { uid: 0, gid: 0, groups: [] },
+          start: { type: 'tool' },
+        }),
+        '/',
+      );
       machine.mkdir('/', { recursive: true });
       for (const each of steps) {
         const outcomes = [outcomeOf(memory, each), outcomeOf(machine, each)];
