@@ -263,6 +263,15 @@ export const fixedEntryPoints: readonly EntryPoint[] = [
     'dash',
     scripts.map((start) => ({ ...start, command: ['bash', ...start.command.slice(1)] })),
   ),
+  ...shells.flatMap((shell) => {
+    const children = [line('node app.js; true'), script('node app.js\n'), script('node app.js & wait\n')];
+    const starts = children.flatMap((child) => [child, below('tini --', child), below('tini -g --', child)]);
+    return judged(
+      shell,
+      shell,
+      [...starts, words('npm start')].map((start) => ending(start, endings[2])),
+    );
+  }),
   ...executions,
   { judge: 'execve', shell: 'dash', ...line('chmod +x entry && exec ./entry'), files: { entry: programs[0] } },
   ...judged('execve', 'dash', searches),

@@ -14,6 +14,7 @@ import type { CommandMemory } from './memory.ts';
 import { withoutTool } from './missing-command.ts';
 import { parseValidLines } from './parse-script.ts';
 import { report } from './problems.ts';
+import { exitCodeAfter } from './process.ts';
 import { withRedirect } from './redirects.ts';
 import { interpreterAt } from './script-file.ts';
 import type { ShellState } from './shell-state.ts';
@@ -461,8 +462,13 @@ export class Interpreter implements CompoundShell {
   }
 
   *#runTraps(): Task<void> {
-    for (const signal of this.state.pendingSignals) {
-      this.state.pendingSignals.delete(signal);
+    const { state } = this;
+    for (const signal of state.pendingSignals) {
+      state.pendingSignals.delete(signal);
+      // Bash goes on if its command has handled the signal.
+      const code = exitCodeAfter(signal);
+      const goesOn = state.isBash && state.lastStatus !== code;
+      if (!state.traps.has(signal) && !goesOn) throw new Leave('exit', code);
       yield* this.#runTrap(signal);
     }
   }

@@ -8,6 +8,7 @@ import { baseName } from './paths.ts';
 import { notFoundCode, readScript } from './script-file.ts';
 import { applyShellOptions, readShellOptions, type ShellOptions } from './shell-options.ts';
 import { type Dialect, ShellState } from './shell-state.ts';
+import { handlerOf } from './signal-commands.ts';
 import { readLine, readText } from './streams.ts';
 import { FatalError } from './syntax.ts';
 import type { Job, Task } from './tasks.ts';
@@ -50,6 +51,7 @@ function* runShell(call: ToolCall): Task<number> {
   ownProcess.program = 'shell';
   if (state.isBash && given.isFile) state.set('BASH_SOURCE[0]', given.name);
   const shell = call.newShell(state, { stdin, stdout, stderr });
+  ownProcess.handler = handlerOf(shell);
   return yield* shell.runToExit(runIn(shell, call, given));
 }
 

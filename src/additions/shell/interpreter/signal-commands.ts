@@ -1,20 +1,30 @@
 /** The commands `trap`, `wait` and `kill` of the built-in shell. */
-import { exitCodeAfter, signalNamed, signalNames } from './process.ts';
+import { exitCodeAfter, type SignalEffect, signalNamed, signalNames } from './process.ts';
 import { notFoundCode } from './script-file.ts';
 import type { Background } from './shell-state.ts';
 import { breath, type Task } from './tasks.ts';
 import { type Shell, UnsupportedError } from './tool.ts';
+
+/** Without a trap, a shell that runs programs reacts to SIGINT only after its current command. */
+export function handlerOf({
+  state,
+  machine,
+}: Pick<Shell, 'state' | 'machine'>): (signal: string) => SignalEffect | null {
+  return (signal) => {
+    const trap = state.traps.get(signal);
+    const isDeferred = trap === undefined && signal === 'SIGINT' && machine.programs !== undefined && !machine.tty;
+    const isIgnored = isDeferred && state.isBash && state.ownProcess.isInit;
+    if (trap || (isDeferred && !isIgnored)) state.pendingSignals.add(signal);
+    return isDeferred ? 'ignoredByShell' : trap === undefined ? null : 'handled';
+  };
+}
 
 export function* setTrap({ state, machine, streams }: Shell, args: readonly string[]): Task<number> {
   const words = args[0] === '--' ? args.slice(1) : args;
   if (/^-[lp]$/.test(words[0] ?? '-p')) throw new UnsupportedError('trap: the traps cannot be listed');
   const [action = '', ...signals] = words.length === 1 ? ['-', ...words] : words;
   const script = action === '-' ? null : action;
-  const handle = (signal: string): 'handled' | null => {
-    const trap = state.traps.get(signal);
-    if (trap) state.pendingSignals.add(signal);
-    return trap === undefined ? null : 'handled';
-  };
+  const handle = handlerOf({ state, machine });
   for (const given of signals) {
     if (state.isBash && /^(?:DEBUG|RETURN)$/.test(given)) throw new UnsupportedError(`trap: ${given} never fires`);
     const signal = /^(?:EXIT|0)$/i.test(given) ? 'EXIT' : given === 'ERR' ? given : signalNamed(given);
