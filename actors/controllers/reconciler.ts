@@ -7,6 +7,7 @@ import { catchError, defer, EMPTY, forkJoin, ignoreElements, map, merge, mergeMa
 import { mark } from '../../src/base/marks.ts';
 import type { ControllerArgs } from '../../src/cluster/actor-args/controllers.ts';
 import type { AnyController, ReconcileContext, WriteFailure } from '../../src/control-plane/controllers/controller.ts';
+import { objectsPerWrite } from '../../src/control-plane/controllers/limits.ts';
 import { outdatedCreations } from '../../src/control-plane/controllers/outdated-creations.ts';
 import { type EventRecord, eventsAfter, nothingToDo, type Plan } from '../../src/control-plane/controllers/plan.ts';
 import type { CachedObject, ControllerCaches } from '../../src/control-plane/work-loop/caches.ts';
@@ -89,7 +90,8 @@ export class Reconciler {
     const { now, random } = this.#context;
     caches.reads.objects = 0;
     const observed = controller.observe(key, caches.byName);
-    queue.pace(key, observed === null ? 0 : caches.reads.objects);
+    const { objects } = caches.reads;
+    queue.pace(key, observed === null ? 0 : objects);
     if (observed === null) return nothingObserved$;
     const failure = this.#failures.get(key) ?? null;
     return this.#fetch$(observed).pipe(
@@ -97,6 +99,7 @@ export class Reconciler {
       mergeMap((plan) =>
         this.#carryOut$(plan, because).pipe(
           map((end): Attempt => {
+            if (end.type === 'done' && plan.groups.flat().length * objectsPerWrite >= objects) queue.pace(key, 0);
             if (plan.changedWatches !== undefined) caches.choose(plan.changedWatches);
             return { type: 'planned', plan, end };
           }),

@@ -5,6 +5,7 @@
  * Models kubernetes apiserver pkg/storage/names/generate.go.
  */
 import type { Random } from '../../base/random.ts';
+import { type KubeObject, nameOf } from '../../kubernetes/api/object-meta.ts';
 
 /** It has no vowels, so that names contain no words, and no characters that look alike. */
 const suffixAlphabet = 'bcdfghjklmnpqrstvwxz2456789';
@@ -13,6 +14,24 @@ const baseLengthMax = 63 - suffixLength;
 
 export function generatedName(base: string, random: Random): string {
   return base.slice(0, baseLengthMax) + random.text(suffixLength, suffixAlphabet);
+}
+
+/** Returns a name that begins with `base`. */
+export type NameSource = (base: string) => string;
+
+/**
+ * Generates names that differ from each other and from those of `objects`. Among 10,000 pods of one owner, about every
+ * third burst would otherwise end at a name that is taken.
+ */
+export function unusedNames(objects: readonly KubeObject[], random: Random): NameSource {
+  let taken: Set<string> | undefined;
+  return (base) => {
+    taken ??= new Set(objects.map(nameOf));
+    let name = generatedName(base, random);
+    while (taken.has(name)) name = generatedName(base, random);
+    taken.add(name);
+    return name;
+  };
 }
 
 /** Writes a hash with the characters of generated names. */

@@ -90,3 +90,9 @@ export const nodeWorkers = 30;
  */
 export const pacedObjectsMin = 300;
 export const paceMsPerObject = 0.2;
+
+/**
+ * A reconcile that writes once for this many objects that it has read is not delayed. Otherwise an owner of n pods
+ * would get only one burst of further pods in a time that grows with n, so that its growth would take quadratic time.
+ */
+export const objectsPerWrite = 300;

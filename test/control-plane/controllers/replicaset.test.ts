@@ -36,6 +36,16 @@ test('missing pods are created in batches that double', () => {
   expect(events(plan)[0]).toMatch(/^Normal SuccessfulCreate: Created pod: web-[a-z0-9]{5}$/);
 });
 
+test('a new pod does not get the name of another one', () => {
+  const namesOf = (pods: readonly Pod[]) =>
+    reconcile(replicaSet(pods.length + 3), pods)
+      .groups.flat()
+      .flatMap(({ verb, body }) => (verb === 'create' ? body.metadata.name : []));
+  // The same random numbers give the same names first.
+  const taken = namesOf([]);
+  expect(new Set([...taken, ...namesOf(taken.map((name) => pod(name)))]).size).toBe(6);
+});
+
 test('a created pod has the template, a name of its own and its owner', () => {
   const [[write] = []] = reconcile(replicaSet(1), []).groups;
   const made = write?.body as KubeObject;

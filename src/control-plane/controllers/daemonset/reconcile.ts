@@ -10,7 +10,7 @@ import { isBeingDeleted, labelsOf, nameOf, namespaceOf, uidOf } from '../../../k
 import type { DaemonSet } from '../../../kubernetes/kinds/daemonset/strategy.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ReconcileContext } from '../controller.ts';
-import { generatedName } from '../generated-name.ts';
+import { type NameSource, unusedNames } from '../generated-name.ts';
 import { daemonBurst, failedDaemonBackoffMaxMs, failedDaemonBackoffMinMs } from '../limits.ts';
 import { claimWrites } from '../ownership.ts';
 import { type ApiCall, create, type EventRecord, nothingToDo, type Plan, plan, remove, update } from '../plan.ts';
@@ -70,7 +70,8 @@ export function reconcileDaemonSet(observed: DaemonSetObserved, context: Reconci
   ];
   if (history.updateRevision === null) return plan([head]);
   const change = changeOf(observed, slots, hash, context);
-  const made = change.creations.slice(0, daemonBurst).map((name) => daemonPod(daemonSet, name, hash, context));
+  const nameFrom = unusedNames(pods, context.random);
+  const made = change.creations.slice(0, daemonBurst).map((name) => daemonPod(daemonSet, name, hash, nameFrom));
   const doomed = change.deletions.slice(0, daemonBurst);
   const failure = podFailure(context);
   const waitMs = Math.min(change.waitMs, nextAvailableInMs(pods, daemonSet.spec.minReadySeconds ?? 0, wallMs));
@@ -163,10 +164,10 @@ function finishedEvent(daemonSet: DaemonSet, pod: Pod): EventRecord {
       };
 }
 
-function daemonPod(daemonSet: DaemonSet, nodeName: string, hash: string, { random }: ReconcileContext<Backoffs>): Pod {
+function daemonPod(daemonSet: DaemonSet, nodeName: string, hash: string, nameFrom: NameSource): Pod {
   const generateName = `${nameOf(daemonSet)}-`;
   const template = templateForNode(daemonSet.spec.template, nodeName);
-  const pod = podFromTemplate(daemonSet, template, generatedName(generateName, random), generateName);
+  const pod = podFromTemplate(daemonSet, template, nameFrom(generateName), generateName);
   return { ...pod, metadata: { ...pod.metadata, labels: { ...pod.metadata.labels, [hashLabel]: hash } } };
 }
 

@@ -4,12 +4,11 @@
  */
 
 import type { WallMs } from '../../../base/brand.ts';
-import type { Random } from '../../../base/random.ts';
 import { parseTimestamp } from '../../../base/time.ts';
 import { annotationsOf, hasFinalizer, isBeingDeleted, nameOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import type { Job } from '../../../kubernetes/kinds/job/types.ts';
 import type { Container, Pod } from '../../../kubernetes/kinds/pod/types.ts';
-import { generatedName } from '../generated-name.ts';
+import type { NameSource } from '../generated-name.ts';
 import { type ApiCall, patch } from '../plan.ts';
 import { podFromTemplate } from '../pod-control.ts';
 import { podResource } from '../resources.ts';
@@ -88,18 +87,18 @@ export function finishedAt(pod: Pod): WallMs | undefined {
 }
 
 /** Returns a pod without an index, with the tracking finalizer. */
-export function plainPod(job: Job, random: Random): Pod {
+export function plainPod(job: Job, nameFrom: NameSource): Pod {
   const generateName = `${nameOf(job)}-`;
-  return tracked(podFromTemplate(job, job.spec.template, generatedName(generateName, random), generateName));
+  return tracked(podFromTemplate(job, job.spec.template, nameFrom(generateName), generateName));
 }
 
 /**
  * Returns the pod of an index. `failures` are those of its earlier pods; null if failures are not counted for each
  * index.
  */
-export function indexedPod(job: Job, index: number, failures: IndexFailures | null, random: Random): Pod {
+export function indexedPod(job: Job, index: number, failures: IndexFailures | null, nameFrom: NameSource): Pod {
   const generateName = `${nameOf(job)}-${index}-`;
-  const pod = tracked(podFromTemplate(job, job.spec.template, generatedName(generateName, random), generateName));
+  const pod = tracked(podFromTemplate(job, job.spec.template, nameFrom(generateName), generateName));
   const text = String(index);
   const counts =
     failures === null

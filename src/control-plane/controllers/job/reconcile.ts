@@ -6,13 +6,13 @@
  */
 
 import { assert } from '../../../base/assert.ts';
-import type { Random } from '../../../base/random.ts';
 import { timestampSeconds } from '../../../base/time.ts';
 import { controllerOf, isBeingDeleted, namespaceOf } from '../../../kubernetes/api/object-meta.ts';
 import { type Condition, isConditionTrue } from '../../../kubernetes/kinds/condition.ts';
 import type { Job } from '../../../kubernetes/kinds/job/types.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ReconcileContext } from '../controller.ts';
+import { type NameSource, unusedNames } from '../generated-name.ts';
 import { type Claim, claimWrites } from '../ownership.ts';
 import {
   type ApiCall,
@@ -82,7 +82,8 @@ function reconcileJob(job: Job, claimed: Claim<Pod>, context: ReconcileContext, 
   const conditions = conditionsOf(job, target, context);
   const status = jobStatus(job, { view, tally, conditions, target, wallMs });
   const isSame = isSameStatus(job.status, status);
-  const made = change.creations.map((index) => podOf(job, index, counted, context.random));
+  const nameFrom = unusedNames(pods, context.random);
+  const made = change.creations.map((index) => podOf(job, index, counted, nameFrom));
   const claims = claimWrites(job, podResource, claimed, [trackingFinalizer]);
   const groups: readonly (readonly ApiCall[])[] = [
     [...claims, ...(isSame ? [] : [update(jobResource, { ...job, status } as Job, 'status')])],
@@ -138,11 +139,11 @@ function isComplete({ spec }: Job, { succeededTotal }: Tally, active: number): b
   return active === 0 && succeededTotal >= (spec.completions ?? 1);
 }
 
-function podOf(job: Job, index: number | null, { carriers }: Tally, random: Random): Pod {
-  if (index === null) return plainPod(job, random);
-  if (job.spec.backoffLimitPerIndex === undefined) return indexedPod(job, index, null, random);
+function podOf(job: Job, index: number | null, { carriers }: Tally, nameFrom: NameSource): Pod {
+  if (index === null) return plainPod(job, nameFrom);
+  if (job.spec.backoffLimitPerIndex === undefined) return indexedPod(job, index, null, nameFrom);
   const former = carriers.get(index);
-  return indexedPod(job, index, former === undefined ? noFailures : failuresWith(job, former), random);
+  return indexedPod(job, index, former === undefined ? noFailures : failuresWith(job, former), nameFrom);
 }
 
 function conditionsOf(job: Job, target: JobTarget | null, { wallMs }: ReconcileContext): readonly Condition[] {

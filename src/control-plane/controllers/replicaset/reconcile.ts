@@ -5,14 +5,13 @@
  */
 
 import { assert } from '../../../base/assert.ts';
-import type { Random } from '../../../base/random.ts';
 import type { GroupVersionResource } from '../../../kubernetes/api/group-version.ts';
 import { controllerOf, isBeingDeleted, nameOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import type { LabelSelector } from '../../../kubernetes/api/selectors/label-selector.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ReplicaSet } from '../../../kubernetes/kinds/replicaset/strategy.ts';
 import type { Caches, ReconcileContext } from '../controller.ts';
-import { generatedName } from '../generated-name.ts';
+import { type NameSource, unusedNames } from '../generated-name.ts';
 import { burstReplicas } from '../limits.ts';
 import { type Claim, claim, claimWrites, controllerIndex } from '../ownership.ts';
 import { type ApiCall, create, type EventRecord, type Plan, plan, remove, update } from '../plan.ts';
@@ -101,12 +100,13 @@ interface ReplicaChange {
 const none: ReplicaChange = { groups: [], events: [] };
 
 function replicaChange(
-  { replicaSet, related }: ReplicaSetObserved,
+  { replicaSet, claim, related }: ReplicaSetObserved,
   active: readonly Pod[],
   { random, wallMs }: ReconcileContext,
 ): ReplicaChange {
   const wanted = replicaSet.spec.replicas ?? 1;
-  if (active.length < wanted) return creations(replicaSet, Math.min(wanted - active.length, burstReplicas), random);
+  if (active.length < wanted)
+    return creations(replicaSet, Math.min(wanted - active.length, burstReplicas), unusedNames(claim.owned, random));
   if (active.length === wanted) return none;
   const count = Math.min(active.length - wanted, burstReplicas);
   const doomed = podsToDelete(active, related, count, wallMs);
@@ -117,10 +117,10 @@ function replicaChange(
   };
 }
 
-function creations(replicaSet: ReplicaSet, count: number, random: Random): ReplicaChange {
+function creations(replicaSet: ReplicaSet, count: number, nameFrom: NameSource): ReplicaChange {
   const generateName = `${nameOf(replicaSet)}-`;
   const pods = Array.from({ length: count }, () =>
-    podFromTemplate(replicaSet, replicaSet.spec.template, generatedName(generateName, random), generateName),
+    podFromTemplate(replicaSet, replicaSet.spec.template, nameFrom(generateName), generateName),
   );
   return {
     groups: slowlyStarted(pods.map((pod) => create(podResource, pod))),
