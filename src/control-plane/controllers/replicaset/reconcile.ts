@@ -106,7 +106,11 @@ function replicaChange(
 ): ReplicaChange {
   const wanted = replicaSet.spec.replicas ?? 1;
   if (active.length < wanted)
-    return creations(replicaSet, Math.min(wanted - active.length, burstReplicas), unusedNames(claim.owned, random));
+    return creations(
+      replicaSet,
+      Math.min(wanted - active.length, burstReplicas),
+      unusedNames([...claim.owned, ...claim.adopted], random),
+    );
   if (active.length === wanted) return none;
   const count = Math.min(active.length - wanted, burstReplicas);
   const doomed = podsToDelete(active, related, count, wallMs);

@@ -9,7 +9,10 @@ import { prefixRange } from '../../../../src/store/mvcc/key-range.ts';
 import { rangeQuery } from '../../../../src/store/mvcc/transaction.ts';
 
 const labels = { app: 'web' };
-const spec = { containers: [{ name: 'web', image: 'web', ports: [{ containerPort: 80 }] }] };
+const spec = {
+  containers: [{ name: 'web', image: 'web', ports: [{ containerPort: 80 }] }],
+  tolerations: [{ operator: 'Exists' }],
+};
 const template = { metadata: { labels }, spec };
 const selected = { selector: { matchLabels: labels }, template };
 const objectOf = (apiVersion: string, kind: string, own: object, name = 'web') => {
@@ -22,7 +25,10 @@ type Scenario = (size: number) => Promise<Record<string, number>>;
 async function timeUntil(cluster: Cluster, begin: () => Promise<unknown>, isDone: () => Promise<boolean>) {
   const startMs = cluster.nowMs();
   await begin();
-  while (!(await isDone())) await cluster.sleep(50);
+  while (!(await isDone())) {
+    expect(cluster.nowMs() - startMs).toBeLessThan(120_000);
+    await cluster.sleep(50);
+  }
   return cluster.nowMs() - startMs;
 }
 
@@ -43,7 +49,7 @@ function owner(apiVersion: string, kind: string, specOf: (size: number) => objec
     const name = `${kind.toLowerCase()}/web`;
     const create = () => cluster.apply(objectOf(apiVersion, kind, specOf(size)));
     const isFull = async () => (await cluster.api.get(name)).status?.[field] === size;
-    const remove = () => cluster.api.delete(name, { propagationPolicy: 'Background' });
+    const remove = () => cluster.api.delete(name, { body: { propagationPolicy: 'Background' } });
     return {
       growth: await timeUntil(cluster, create, isFull),
       deletion: await timeUntil(cluster, remove, () => hasNoPods(cluster)),
@@ -95,6 +101,5 @@ test.each<[string, number, Scenario]>([
 ])('%s grows in linear time from %d pods', { timeout: 1_200_000 }, async (_name, size, scenario) => {
   const small = await scenario(size);
   const large = await scenario(4 * size);
-  console.log(_name, small, large, process.cpuUsage().user);
   expect(Object.keys(small).filter((stage) => large[stage] > 5 * small[stage])).toEqual([]);
 });
