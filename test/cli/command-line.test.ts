@@ -357,7 +357,9 @@ test('experiments are selected by master counts, set-ups or workloads', () => {
     ],
     ...given,
   });
-  const designs = { seeds: 10, firstSeed: 1, seconds: 10, clients: null, regions: null, faults: null, reports: [] };
+  const designs = { seeds: 10, firstSeed: 1, seconds: null, clients: null, regions: null, faults: null, reports: [] };
+  for (const faults of ['each-failure', 'plan.yaml'])
+    expect(labOf(`compare masters=3 masters=5 --faults ${faults}`)).toMatchObject({ type: 'designs', faults });
   expect(labOf('compare masters=1 masters=3 masters=5')).toMatchObject({ type: 'designs', ...designs });
   const asked =
     'compare masters=3 masters=4,learners=1 --regions r.yaml --clients eu:10,asia:5 --seeds 20 --faults a.yaml';

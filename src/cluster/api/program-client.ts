@@ -9,6 +9,7 @@ import type { ApiServerRef } from '../../kubernetes/protocol/apiserver.ts';
 import type { ClientLinks } from '../../runtime/fabric/client-links.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import { StoreClient } from '../../store/client/store-client.ts';
+import type { HoldReport } from '../../store/coordination/hold-report.ts';
 import type { StoreRef } from '../../store/protocol/store.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import type { ClientOptions } from '../fabric/client-bridge.ts';
@@ -17,7 +18,6 @@ import { wholeProgram } from '../fabric/member-faults.ts';
 import { SimulatedFabric } from '../fabric/simulated-fabric.ts';
 import type { Environment } from '../options/environment.ts';
 import type { CheckedOptions } from '../options/options.ts';
-import type { Holds } from '../reports/holds.ts';
 import { apiServerPath, storePath } from '../topology/names.ts';
 import { ApiClient, type ApiClientParts } from './api-client.ts';
 import { balancedAddress, balancedCalls } from './balanced-calls.ts';
@@ -35,7 +35,7 @@ export interface ProgramClientParts {
   readonly apiServers: () => readonly ApiServerRef[];
   /** Returns the masters whose disks are full, which the error of a failed request mentions; see `outageAdvice`. */
   readonly fullDisks: () => readonly string[];
-  readonly holds: Pick<Holds, 'note'>;
+  readonly holds: { note(hold: HoldReport & { readonly holder: string }): void };
   readonly settings: Pick<CheckedOptions, 'kubernetes' | 'loadBalancer' | 'apiServer'>;
 }
 

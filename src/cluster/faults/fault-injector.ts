@@ -193,26 +193,10 @@ export class FaultInjector {
         const wait = async (): Promise<Heal> => this.#disturbSiteClients(waits, random);
         return onActors(targets, await this.#all([slowDown, wait]), 'slow');
       }
-      case 'isolate': {
-        const targets = await this.#targets.choose(action.targets, random, true);
-        const members = targets.filter((name) => !this.#world.clients.has(name));
-        const clients = targets.filter((name) => this.#world.clients.has(name)).map((name) => () => this.#cutOff(name));
-        const rules = members.length === 0 ? [] : partitionRules([members], action);
-        const sites = this.#siteLinks(rules, random);
-        const heal = await this.#all([() => this.#disturbLinks(rules, sites, 'isolate'), ...clients]);
-        const futility: Injection['futility'] = (reach) =>
-          clients.length > 0 || sites.haveHit ? null : reach.ofLinks(rules, targets);
-        return { targets, heal, futility, ...this.#onLinks(rules) };
-      }
-      case 'partition': {
-        const groups = await this.#targets.chooseGroups(action.groups, random);
-        const targets = groups.flat();
-        const rules = partitionRules(groups, action);
-        const sites = this.#siteLinks(rules, random);
-        const heal = await this.#disturbLinks(rules, sites, 'partition');
-        const futility: Injection['futility'] = (reach) => (sites.haveHit ? null : reach.ofLinks(rules, targets));
-        return { targets, sides: sidesText(groups, action.oneWay), heal, futility, ...this.#onLinks(rules) };
-      }
+      case 'isolate':
+        return this.#isolate(action, random);
+      case 'partition':
+        return this.#partition(action, random);
       case 'links':
         return this.#injectOnLinks(action, random);
       case 'request':
@@ -241,6 +225,28 @@ export class FaultInjector {
       default:
         return this.#change(action, random);
     }
+  }
+
+  async #isolate(action: Extract<PlannedAction, { type: 'isolate' }>, random: Random): Promise<Injection> {
+    const targets = await this.#targets.choose(action.targets, random, true);
+    const members = targets.filter((name) => !this.#world.clients.has(name));
+    const clients = targets.filter((name) => this.#world.clients.has(name)).map((name) => () => this.#cutOff(name));
+    const rules = members.length === 0 ? [] : partitionRules([members], action);
+    const sites = this.#siteLinks(rules, random);
+    const heal = await this.#all([() => this.#disturbLinks(rules, sites, 'isolate'), ...clients]);
+    const futility: Injection['futility'] = (reach) =>
+      clients.length > 0 || sites.haveHit ? null : reach.ofLinks(rules, targets);
+    return { targets, heal, futility, ...this.#onLinks(rules) };
+  }
+
+  async #partition(action: Extract<PlannedAction, { type: 'partition' }>, random: Random): Promise<Injection> {
+    const groups = await this.#targets.chooseGroups(action.groups, random);
+    const targets = groups.flat();
+    const rules = partitionRules(groups, action);
+    const sites = this.#siteLinks(rules, random);
+    const heal = await this.#disturbLinks(rules, sites, 'partition');
+    const futility: Injection['futility'] = (reach) => (sites.haveHit ? null : reach.ofLinks(rules, targets));
+    return { targets, sides: sidesText(groups, action.oneWay), heal, futility, ...this.#onLinks(rules) };
   }
 
   async #injectOnLinks(action: LinksAction, random: Random): Promise<Injection> {

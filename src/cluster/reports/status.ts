@@ -276,11 +276,9 @@ export class StatusReader {
     const memberStatus = memberStatuses({ fabric, designs, reports, stores, links, masters: masters() });
     const masterStatuses = masters().map((name) => {
       if (divergence?.masters.includes(name)) return memberStatus(name, 'its data has diverged');
-      if (this.#sources.roster.has(name, 'apiserver') && awaitsPromotion(this.#sources, name, 'apiserver'))
-        return memberStatus(name, 'its API server does not serve until this learner is promoted');
       const isFull = stores.some((store) => store.name === name && store.isFull);
       const refusal = leader === undefined ? noLeader : isFull ? 'refuses writes' : null;
-      return memberStatus(name, this.#masterTrouble(name, stores, servers) ?? refusal);
+      return memberStatus(name, this.#masterTrouble(name, stores, servers) ?? refusal ?? this.#learnerTrouble(name));
     });
     // The store can need the vote of a master that is joining or leaving, so it is listed while its replica is stopped.
     for (const name of this.#sources.replicas().filter((each) => !masters().includes(each))) {
@@ -414,6 +412,12 @@ export class StatusReader {
     if (replica === undefined && this.#sources.etcd !== null) return 'etcd is not responding';
     const isCaughtUp = replica !== undefined && (leader === undefined || hasCaughtUp(replica, leader));
     return isCaughtUp ? null : `${storePath(master)} has not caught up`;
+  }
+
+  /** The cluster is ready without such a master. */
+  #learnerTrouble(master: string): string | null {
+    const waits = this.#sources.roster.has(master, 'apiserver') && awaitsPromotion(this.#sources, master, 'apiserver');
+    return waits ? 'its API server does not serve until this learner is promoted' : null;
   }
 
   async #isReady(path: ApiServerRef, needsStore = false): Promise<boolean> {

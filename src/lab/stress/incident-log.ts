@@ -136,14 +136,15 @@ export class IncidentLog {
   /** Describes incidents of one kind without an explanation, and notes them if they are violations. */
   #report(invariant: WorkloadInvariant, same: readonly Judged[]): string {
     const { incident } = same[0] as Judged;
-    const { topic, name, place, atMs, error, remedy = () => acceptAdvice(name) } = incident;
+    const { topic, name, place, atMs, error, remedy } = incident;
     const [head, ...stack] = this.#linesOf(incident);
     const isViolation = topic.outcome === 'violated';
     const what = `${place === undefined ? '' : `${place}, `}${name}${isViolation ? '' : this.#when(incident, same.length)}`;
     const text = [
       head === undefined ? what : `${what}: ${head}`,
       ...stack,
-      this.secrets.redact(remedy(head ?? '')),
+      // A name is accepted only as it is, even if a Secret has a part of it as its value.
+      remedy === undefined ? acceptAdvice(name) : this.secrets.redact(remedy(head ?? '')),
     ].join('\n');
     const names = [...new Set([place ?? [], namesInText(head ?? '')].flat())];
     if (isViolation) invariant.note(text, { atMs, names, source: sourceOf({ stack: error }) });

@@ -69,6 +69,8 @@ export class PodCrashes {
   /** These are by `keyOf`. A handler may see an exception first, and end the process only then. */
   readonly #thrown = new Map<string, Incident>();
   readonly #downfalls = new Map<string, Downfall>();
+  /** What each container had logged when it was told to stop. */
+  readonly #logsAtStop = new Map<string, string>();
   readonly #ended = new Set<string>();
   readonly #probed = new Map<string, Probed>();
   /** When each program last went down, unless it has completed since. By `programOf`. */
@@ -133,6 +135,8 @@ export class PodCrashes {
     const end = exception === undefined ? reported : { ...reported, exception };
     const key = keyOf(end);
     const incident = this.#incidentOf(end);
+    if (end.type === 'stopping') this.#logsAtStop.set(key, end.log);
+    else if (end.exitCode !== null) this.#logsAtStop.delete(key);
     const thrown = this.#thrown.get(key);
     if (thrown !== undefined && thrown.error === exception && end.type !== 'threw') this.#log.remove(thrown);
     if (incident !== null && end.type === 'threw') this.#thrown.set(key, incident);
@@ -159,7 +163,9 @@ export class PodCrashes {
     const error = exception ?? failure?.text ?? logged;
     const network = type === 'unhealthy' ? undefined : networkOutcomeInLog(error);
     const isBug = network === undefined && isProgrammingError(error);
-    if (!isCrash(end, isBug)) return null;
+    // npm exits with 1 after SIGTERM, which an error that the program had already survived has not caused.
+    const isOld = this.#logsAtStop.get(keyOf(end))?.includes(error.split('\n', 1).join()) === true;
+    if (!isCrash(end, isBug && !isOld)) return null;
     const atMs = this.#cluster.nowMs();
     const startMs = atMs - uptimeMs;
     const wasUp = this.#wasUp(end, startMs);

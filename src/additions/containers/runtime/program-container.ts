@@ -143,7 +143,7 @@ export class ProgramContainer {
   endReport(type: ContainerEnd['type'], sandbox: SandboxConfig | undefined, wallMs: WallMs): ContainerEnd {
     const { ring } = this.log;
     const from = ring.start({ tailLines: lastLinesMax, sinceMs: (wallMs - lastLogMs) as WallMs });
-    const needsLog = type === 'unhealthy' || type === 'exited' || this.#exitCode !== 0;
+    const needsLog = type === 'stopping' || type === 'unhealthy' || type === 'exited' || this.#exitCode !== 0;
     return {
       namespace: sandbox?.namespace ?? '',
       pod: sandbox?.name ?? '',

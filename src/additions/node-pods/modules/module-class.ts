@@ -92,7 +92,10 @@ export class OwnModule {
     const Module = this.class;
     const resolve = (request: string, options?: ResolveOptions): string =>
       Module._resolveFilename(request, module, false, options);
-    const paths = (): unknown => Reflect.get(module, 'paths');
+    const paths = (request: string): unknown => {
+      if (RealModule.isBuiltin(request)) return null;
+      return /^\.\.?(\/|$)/.test(request) ? [dirname(module.filename ?? module.id)] : Reflect.get(module, 'paths');
+    };
     return Object.assign((request: string) => module.require(request), {
       resolve: Object.assign(resolve, { paths }),
       cache: Module._cache,

@@ -119,6 +119,26 @@ test('a TypeError in the handler of SIGTERM is a violation', async () => {
   expect(details).toMatch(/TypeError/);
 });
 
+test('a TypeError that was caught earlier does not explain the exit code 1 after SIGTERM', async () => {
+  const check = (cluster: Cluster) => cluster.api.delete('pod/web').then(() => cluster.waitForDeleted('pod/web'));
+  const logging = `setInterval(() => { try { null.x } catch (error) { console.error(String(error)) } }, 200);`;
+  const { outcome } = await run(
+    { web: server('', `${logging} process.on('SIGTERM', () => process.exit(1))`) },
+    { check },
+  );
+  expect(outcome).toBe('holds');
+});
+
+test('the name to accept is printed as it is, even if a Secret has a part of it', async () => {
+  const setup = async (cluster: Cluster) => {
+    const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'db' }, stringData: { password: 'exited' } };
+    await cluster.apply(secret);
+    await deploy(cluster, 'web');
+  };
+  const { details } = await run(onceAt(6, 'process.exit(3)'), { setup });
+  expect(details).toContain('accept: ["container web exited with code 3"]');
+});
+
 test('a failed liveness probe needs a fault', async () => {
   const livenessProbe = { httpGet: { port: 80, path: '/live' }, periodSeconds: 1, failureThreshold: 1 };
   const setup = (cluster: Cluster) =>

@@ -49,6 +49,7 @@ const app = {
     Module._resolveFilename = (id, ...rest) => resolve(id.replace('@config', __dirname + '/config'), ...rest);
     require.extensions['.up'] = (own, file) => own._compile(require('fs').readFileSync(file, 'utf8').toLowerCase(), file);
     print(require('outer'), require('@config/default'), require('./loud.up'), seen, module instanceof Module);
+    print(require.resolve.paths('./x').join() === __dirname, require.resolve.paths('fs'));
     require.cache[require.resolve('./first.cjs')] = { exports: 'mock', loaded: true };
     print(require('./first.cjs'), require('outer/user')() === require('./config/default.json'));`,
   'compiler.cjs': `const load = require.extensions['.js'];
