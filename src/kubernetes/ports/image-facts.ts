@@ -40,10 +40,10 @@ export type FileEffect =
   | { readonly type: 'owner'; readonly path: string; readonly isRecursive: boolean; readonly owner: Partial<FileOwner> }
   | { readonly type: 'mode'; readonly path: string; readonly isRecursive: boolean; readonly mode: string }
   | { readonly type: 'remove'; readonly path: string }
-  /** May create any files below the path, and leaves the existing ones alone. */
-  | { readonly type: 'build'; readonly path: string; readonly owner: FileOwner }
-  /** May do anything below the path that this user is allowed to do. */
-  | { readonly type: 'unknown'; readonly path: string; readonly owner: FileOwner };
+  /** May create any files below the path, and leaves the existing ones alone. `installs` is for `npm ci` or the like. */
+  | { readonly type: 'build'; readonly path: string; readonly owner: FileOwner; readonly installs?: boolean }
+  /** May create files below the path and change owners and modes. With `edits`, it may also change or remove files. */
+  | { readonly type: 'unknown'; readonly path: string; readonly owner: FileOwner; readonly edits?: boolean };
 
 export interface CopyEffect {
   readonly type: 'copy';

@@ -112,6 +112,16 @@ export const dockerfileCases: Readonly<Record<string, RepositoryCase>> = {
     },
     log: '1000:1000 ok ok EACCES\n',
   },
+  'a container lacks what RUN removes': {
+    files: {
+      Dockerfile: docker('RUN rm -rf lib *.txt', 'COPY b.txt .', start),
+      'lib/a.js': '',
+      'a.txt': '',
+      'b.txt': '',
+      'try.js': tries("require('./lib/a')", "fs.readFileSync('a.txt')", "fs.readFileSync('b.txt')"),
+    },
+    log: '0:0 MODULE_NOT_FOUND ENOENT ok\n',
+  },
   'a user that the image lacks does not start': {
     files: { Dockerfile: docker('USER web') },
     log: /unable to find user web/,

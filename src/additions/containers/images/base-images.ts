@@ -52,6 +52,11 @@ const systemUsers: Accounts['users'] = [
   { name: 'nobody', uid: 65_534, gid: 65_534, home: '/nonexistent' },
 ];
 
+/** Returns whether an image is a known operating system without Node.js. */
+export function lacksNode(image: string): boolean {
+  return known.test(image) && !image.includes('node');
+}
+
 /** `path` is the value of PATH. */
 export function baseImageOf(image: string, path: string): BaseImage {
   const rowOf = <Value>(rows: Rows<Value>): Value | undefined => rows.find(([names]) => names.test(image))?.[1];

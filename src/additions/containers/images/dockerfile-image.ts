@@ -5,7 +5,7 @@
 import { must } from '../../../base/assert.ts';
 import type { Accounts, FileChange, FileEffect, FileOwner } from '../../../kubernetes/ports/image-facts.ts';
 import { baseName, joinPath } from '../../shell/interpreter/paths.ts';
-import { type BaseImage, baseImageOf } from './base-images.ts';
+import { type BaseImage, baseImageOf, lacksNode } from './base-images.ts';
 import { type BuildStep, type CopyStep, planStage } from './build-plan.ts';
 import { type BuildStages, stagesOf, targetStage } from './build-stages.ts';
 import { parseDockerfile } from './dockerfile.ts';
@@ -13,6 +13,7 @@ import type { Instruction } from './dockerfile-instructions.ts';
 import { gidOf, ownerOf, rootOwner, uidOf, withAccount } from './image-accounts.ts';
 import type { InvalidInput } from './manifest.ts';
 import { namesIn } from './omitted-files.ts';
+import { commandsOfRun } from './run-commands.ts';
 import { effectsOfRun } from './run-effects.ts';
 
 /** The lists begin with those of the stages that it is built on. */
@@ -61,9 +62,19 @@ export function readDockerfile(text: string, request: DockerfileRequest): Docker
   const problem = readNeeded(target, split, stages, request);
   if (problem !== null) return problem;
   const last = must(stages[target], 'the target is read');
-  const lacks = last.named.includes('busybox') ? [] : last.lacks.filter((program) => !last.named.includes(program));
+  const tools = last.named.includes('busybox') ? [] : last.lacks.filter((program) => !last.named.includes(program));
+  const hasNode = !lacksNode(last.base.image) || hasUnknownParts(last) || last.steps.some(mayBringNode);
+  const lacks = hasNode ? tools : [...tools, 'node', 'nodejs', 'npm', 'npx', 'yarn'];
   const names = split.stages.map(({ name }, index) => name ?? String(index));
   return { type: 'image', stages, target, names, ...last, lacks };
+}
+
+function mayBringNode(step: BuildStep): boolean {
+  if (step.type === 'folder') return false;
+  if (step.type === 'copy')
+    return step.from?.type === 'image' || /node(?!_modules)/.test([...step.sources, ...step.addresses].join());
+  const isPackage = (word: string | null): boolean => word === null || /^(?:node(?!_modules)|npm|pnpm|yarn)/.test(word);
+  return commandsOfRun(step).some(({ words }) => words.slice(1).some(isPackage));
 }
 
 /** Returns whether an image can have accounts and programs that its Dockerfile does not name. */

@@ -20,6 +20,8 @@ export interface ImageEntry extends FileOwner {
   readonly hasNewLineEnds?: boolean;
   /** The line of an instruction that may have changed anything about it. */
   readonly doubtedAt?: number | undefined;
+  /** The line of a RUN with an unknown command that may have changed its content or removed it. */
+  readonly exposedAt?: number | undefined;
 }
 
 /** Returns a file of the build context that `.dockerignore` does not exclude, or null. */
@@ -47,7 +49,8 @@ export class ImageEntries {
 
   /** Returns null if the image has nothing at that path. */
   find(path: string, presence: Presence, stage = this.#facts.target): Found {
-    const mode = scratchFolders.test(path) ? 0o1777 : baseFolders.test(path) ? folderMode : null;
+    const usual = path === '/root' ? 0o700 : folderMode;
+    const mode = scratchFolders.test(path) ? 0o1777 : baseFolders.test(path) ? usual : null;
     let entry: Found = mode === null ? null : { ...newEntry(true, rootOwner), mode };
     for (const change of this.#facts.stages[stage] ?? [])
       entry =
@@ -160,7 +163,7 @@ function changed(change: Exclude<FileChange, CopyEffect>, path: string, entry: F
       const present = entry ?? built(change.owner);
       const { uid } = change.owner;
       return present !== null && isBelow && (uid === 0 || uid === present.uid)
-        ? { ...present, doubtedAt: line }
+        ? { ...present, doubtedAt: line, ...(change.edits && { exposedAt: line }) }
         : present;
     }
   }

@@ -9,7 +9,7 @@ import { baseName, folderName, joinPath } from '../../shell/interpreter/paths.ts
 import { UsageError } from '../../shell/interpreter/tool.ts';
 import type { RunStep } from './build-plan.ts';
 import { accountCommands, gidOf, ownerOf, rootOwner, uidOf } from './image-accounts.ts';
-import { commandsOf, type ListedCommand } from './run-commands.ts';
+import { commandsOfRun, type ListedCommand } from './run-commands.ts';
 
 export interface RunEffects {
   readonly effects: readonly FileEffect[];
@@ -30,10 +30,18 @@ const namesOf = (text: string): readonly string[] => text.split(/\s+/);
 const harmless = namesOf(`apk apt apt-get apt-mark apt-key dpkg dpkg-reconfigure yum dnf microdnf rpm corepack
   update-ca-certificates update-alternatives locale-gen ldconfig fc-cache setcap gpg gpgconf sha256sum md5sum
   : true false set export unset exit echo printf cat ls pwd test [ which command id whoami getent uname date sleep
-  grep head tail wc sort cut tr awk jq du df`);
+  grep head tail wc sort cut tr awk jq du df rmdir mktemp sync`);
 /** These create files, and leave the owners and modes of others alone. */
 const builders = namesOf(`npm npx yarn pnpm pnpx bun bunx node tsc tsx nest next nx turbo lerna vite webpack esbuild
   prisma node-gyp node-prune pip pip3 curl wget git openssl`);
+
+/** A package manager installs into its working directory, unless an option names another place. */
+const localInstall = /^(?:(?:npm|pnpm|yarn)(?: -\S+)* (?:ci|i|install)|yarn)(?: -\S+)*$/;
+const otherPlace = /^(?:-[gvCh]|--(?:global|location|prefix|cwd|dir|modules-\w+|version|help|dry-run)\b)/;
+const tidying = /^(?:npm|pnpm|yarn) (?:prune|cache|store|config)\b/;
+/** `find` leaves the code of a service alone if it only prints, changes owners or modes, or removes these files. */
+const harmlessFind =
+  /^(?!.* -(?:delete|exec|ok))|^(?!.* -delete).* -exec ch(?:mod|own|grp) |^find \S+(?: -type f| -o| -i?name \*\.(?:map|md|d\.ts|js\.map))+(?<=\.\w+|\.\w+ -type f) -delete$/;
 
 const mkdirOptions = optionTable('p,parents v,verbose m,mode=');
 const installOptions = optionTable('d,directory v,verbose o,owner= g,group= m,mode=');
@@ -94,27 +102,40 @@ export function effectsOfRun(step: RunStep, accounts: Accounts, scriptsChangeFil
   const owner = ownerOf(accounts, step.user) ?? rootOwner;
   const build: Build = { accounts, owner, folder: step.workingDirectory || '/' };
   const home = accounts.users.find(({ uid }) => uid === owner.uid)?.home ?? '/';
-  const variables = new Map([['HOME', home], ...step.env.map(({ name, value }) => [name, value] as const)]);
-  const isShellScript = step.script !== null && step.argv.some((word) => /\b(?:ba|a|da)?sh$/.test(word));
   const outer: Build['folder'][] = [];
-  const effects = commandsOf(isShellScript ? ['sh', '-c', step.script.text] : step.argv, variables).flatMap(
-    (command): readonly FileEffect[] => {
-      if (command.scope === 'enter') outer.push(build.folder);
-      if (command.scope === 'leave') build.folder = outer.pop() ?? null;
-      try {
-        return [...effectsOf(command, build, scriptsChangeFiles), ...outputsOf(command, build)];
-      } catch (error) {
-        if (error instanceof UsageError) return [{ type: 'unknown', path: '/', owner }];
-        throw error;
-      }
-    },
-  );
+  const effects = commandsOfRun(step, home).flatMap((command): readonly FileEffect[] => {
+    if (command.scope === 'enter') outer.push(build.folder);
+    if (command.scope === 'leave') build.folder = outer.pop() ?? null;
+    try {
+      return [...effectsOf(command, build, scriptsChangeFiles), ...outputsOf(command, build)];
+    } catch (error) {
+      if (error instanceof UsageError) return [{ type: 'unknown', path: '/', owner, edits: mayEdit(command) }];
+      throw error;
+    }
+  });
   return { effects, accounts: build.accounts };
+}
+
+/** Returns whether a command whose effect is not known may change code, and not only owners and modes. */
+function mayEdit({ words }: ListedCommand): boolean {
+  const name = baseName(words[0] ?? '');
+  if (name === 'find') return !harmlessFind.test(words.join(' '));
+  const isListed = [...harmless, ...builders, ...Object.keys({ ...fileCommands, ...accountCommands })].includes(name);
+  return words.length > 0 && (name === 'sed' || !isListed);
+}
+
+/** Weakens the effects of a command that the build may skip. */
+function inBranch(effects: readonly FileEffect[], owner: FileOwner): readonly FileEffect[] {
+  const edits = effects.flatMap((effect): FileEffect | readonly FileEffect[] => {
+    if (effect.type === 'remove') return { type: 'unknown', path: effect.path, owner, edits: true };
+    return effect.type === 'place' || effect.type === 'write' ? effect : [];
+  });
+  return [...edits, { type: 'unknown', path: '/', owner }];
 }
 
 /** Throws a `UsageError` for a command that is not modelled. */
 function effectsOf(
-  { words, isCertain }: ListedCommand,
+  { words, isCertain, mayBeSkipped }: ListedCommand,
   build: Build,
   scriptsChangeFiles: boolean,
 ): readonly FileEffect[] {
@@ -122,19 +143,26 @@ function effectsOf(
   const name = baseName(first ?? '');
   const args = rest.filter((word) => word !== null);
   const isKnown = isCertain && args.length === rest.length;
-  if (first === undefined || harmless.includes(name)) return [];
+  const text = [name, ...args].join(' ');
+  if (first === undefined || harmless.includes(name) || tidying.test(text)) return [];
   if (name === 'cd') {
     const [path = '-'] = args;
     const isFollowed = isKnown && path !== '-' && (build.folder !== null || path.startsWith('/'));
     build.folder = isFollowed ? pathIn(build, path) : null;
     return [];
   }
-  if (builders.includes(name)) {
+  if (builders.includes(name) || first?.includes('node_modules/.bin/')) {
     const path = build.folder ?? '/';
     const runsScripts = scriptsChangeFiles && /^(?:npm|yarn|pnpm|bun)$/.test(name);
-    return [{ type: runsScripts ? 'unknown' : 'build', path, owner: build.owner }];
+    const isLocal = build.folder !== null && !args.some((word) => otherPlace.test(word));
+    const installs = isKnown && isLocal && localInstall.test(text);
+    const own = { path, owner: build.owner };
+    return [runsScripts ? { type: 'unknown', ...own } : { type: 'build', installs, ...own }];
   }
-  if (isKnown && Object.hasOwn(fileCommands, name)) return fileCommands[name]?.(args, build) ?? [];
+  if (args.length === rest.length && Object.hasOwn(fileCommands, name)) {
+    const effects = fileCommands[name]?.(args, build) ?? [];
+    return isCertain && !(mayBeSkipped && name === 'rm') ? effects : inBranch(effects, build.owner);
+  }
   // A Dockerfile tests whether an account exists only to add it otherwise.
   const change = args.length === rest.length && Object.hasOwn(accountCommands, name) && accountCommands[name];
   if (!change) throw new UsageError('the command is not modelled');

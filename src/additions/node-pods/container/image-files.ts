@@ -9,7 +9,12 @@ import type { ImageFacts } from '../../../kubernetes/ports/image-facts.ts';
 import { asShellPath, isWithin, withoutAlias } from '../../../platform/nodejs/project-paths.ts';
 import { permissionsOf } from '../../../platform/system/files.ts';
 import { ignoreRules } from '../../containers/images/dockerignore.ts';
-import { ImageEntries, type ImageEntry, type Presence } from '../../containers/images/image-entries.ts';
+import {
+  type ContextLookup,
+  ImageEntries,
+  type ImageEntry,
+  type Presence,
+} from '../../containers/images/image-entries.ts';
 import { systemFolders } from '../../containers/images/project-layout.ts';
 import { joinPath } from '../../shell/interpreter/paths.ts';
 
@@ -37,13 +42,18 @@ export class ImageFiles {
   readonly facts: ImageFacts;
   readonly named: readonly NamedFile[];
   readonly #place: ProjectPlace;
+  /** Finds a file of the build context, unless `.dockerignore` excludes it. */
+  readonly inContext: ContextLookup;
   readonly #entries: ImageEntries;
+  readonly #hasRemovals: boolean;
+  readonly #removed = new Map<string, boolean>();
 
   constructor(place: ProjectPlace, facts: ImageFacts) {
     const { isIgnored, hasExceptions } = ignoreRules(place.omissions?.dockerignore ?? '');
     this.facts = facts;
     this.#place = place;
-    this.#entries = new ImageEntries(facts, (source) => {
+    this.#hasRemovals = facts.stages.some((changes) => changes.some(({ type }) => type === 'remove'));
+    this.inContext = (source) => {
       const path = join(place.folder, source);
       const stats = existsSync(path) ? statSync(path) : null;
       const isFolder = stats?.isDirectory() === true;
@@ -51,7 +61,8 @@ export class ImageFiles {
       if (stats === null || (isLeftOut && !(isFolder && hasExceptions))) return null;
       // Git keeps only the execute bit, so the others differ between checkouts.
       return { isFolder, mode: isFolder || (permissionsOf(stats) & 0o100) !== 0 ? 0o755 : 0o644 };
-    });
+    };
+    this.#entries = new ImageEntries(facts, this.inContext);
     this.named = this.#entries.namedPaths().flatMap((imagePath) => {
       const entry = this.entryAt(imagePath);
       // A project that is shown elsewhere than the image has it needs the file at both paths.
@@ -75,10 +86,36 @@ export class ImageFiles {
   }
 
   entryAt(imagePath: string): ImageEntry | null {
+    return this.#entries.find(imagePath, this.#presenceOf(imagePath));
+  }
+
+  /** Returns whether a RUN removes a file of the project, and no later step can bring it back. */
+  isRemoved(path: string): boolean {
+    if (!this.#hasRemovals) return false;
+    const isRemoved = this.#removed.get(path) ?? this.#findRemoval(path);
+    this.#removed.set(path, isRemoved);
+    return isRemoved;
+  }
+
+  #findRemoval(path: string): boolean {
+    const builds = this.#place.omissions?.someStageBuilds !== false;
+    const isIn = (ignored: string): boolean => {
+      const stages = this.facts.stages.map((changes) =>
+        changes
+          .filter(({ type }) => type !== ignored && (builds || type !== 'build'))
+          // A build can also write outside of its working directory.
+          .map((change) => (change.type === 'build' ? { ...change, path: '/' } : change)),
+      );
+      const entries = new ImageEntries({ stages, target: this.facts.target }, this.inContext);
+      return this.imagePathsOf(path).some((each) => entries.find(each, this.#presenceOf(each)) !== null);
+    };
+    return !isIn('') && isIn('remove');
+  }
+
+  #presenceOf(imagePath: string): Presence {
     const path = this.#ownPathOf(imagePath);
     const isThere = isWithin(path, this.#place.folder) && existsSync(path);
-    const presence: Presence = isThere ? (statSync(path).isDirectory() ? 'folder' : 'file') : null;
-    return this.#entries.find(imagePath, presence);
+    return isThere ? (statSync(path).isDirectory() ? 'folder' : 'file') : null;
   }
 
   /** Returns where the image has a path of the container. A file of the project can be copied to several places. */

@@ -8,17 +8,22 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { ChildRequest } from '../../../kubernetes/ports/container-thread.ts';
+import { nonRootProblem } from '../../../kubernetes/ports/image-facts.ts';
 import { variablesOfImage } from '../../../kubernetes/ports/server-catalog.ts';
 import type { CheckedContainer, ContainerCheck } from '../../../lab/common/lab-additions.ts';
+import type { Doubt } from '../../../lab/stress/core/evidence/rule.ts';
 import { parseReference } from '../../../node/images/reference.ts';
 import { asShellPath, isWithin } from '../../../platform/nodejs/project-paths.ts';
 import { networkCommands } from '../../containers/images/project-launch.ts';
 import { type Rehearsal, rehearse } from '../../containers/images/rehearsal.ts';
 import { environmentOf, imagePath } from '../../containers/programs/environment.ts';
 import { findImage } from '../../containers/programs/images.ts';
+import { moduleDoubts } from './dockerfile-doubts.ts';
 import { dockerfileIn, type OpenProject, shownPath } from './dockerfile-project.ts';
+import { readProblemOf } from './image-permissions.ts';
 import { type ContainerPlan, checkedOptions, openProject, planContainer, warnOnce } from './image-project.ts';
 import { rootProblemOf } from './image-user.ts';
+import { dockerfileOfModule, filesDifferences, isMappedTo } from './module-dockerfile.ts';
 import { newerNode } from './newer-versions.ts';
 import { isOmitted } from './omitted-paths.ts';
 import { addOnProblems, installProblems, spawnerProblem } from './package-checks.ts';
@@ -33,6 +38,7 @@ import {
   unmappedRemedy,
 } from './simulated-images.ts';
 
+type Images = Readonly<Record<string, string>>;
 type Started = Pick<ChildRequest, 'program' | 'args' | 'env' | 'workingDirectory'>;
 
 /**
@@ -46,11 +52,7 @@ interface Prediction {
 
 const nothing: ContainerCheck = { refusals: [], problems: [], differences: [] };
 
-export function checkContainer(
-  container: CheckedContainer,
-  images: Readonly<Record<string, string>>,
-  isSimulated: boolean,
-): ContainerCheck {
+export function checkContainer(container: CheckedContainer, images: Images, isSimulated: boolean): ContainerCheck {
   const { mustNotBeRoot, uid } = container.privileges;
   try {
     const check = checkImage(container, images, isSimulated);
@@ -63,17 +65,13 @@ export function checkContainer(
 }
 
 /** Throws an error with a message for users. */
-function checkImage(
-  container: CheckedContainer,
-  images: Readonly<Record<string, string>>,
-  isSimulated: boolean,
-): ContainerCheck {
+function checkImage(container: CheckedContainer, images: Images, isSimulated: boolean): ContainerCheck {
   const { image } = container;
   const found = findImage(image, images);
   if (found.type === 'module' && !existsSync(fileURLToPath(found.url)))
     return refusing(missingImage(found.url).message);
   if (found.type === 'module')
-    return checkProject(openProject(found.url, container, container.mounts), container, isSimulated);
+    return checkProject(openProject(found.url, container, container.mounts), container, images, isSimulated);
   if (!isSimulated) {
     if (found.type === 'node') return { ...nothing, differences: newerNode(image) };
     const isKnown = found.type !== 'unknown' || parseReference(image) !== null;
@@ -109,24 +107,33 @@ function combined(container: CheckedContainer, predict: (spec: ContainerCommand)
   return { ...nothing, refusals: refusal === null ? [] : [refusal], problems: [...problems, ...ofExecs] };
 }
 
-function checkProject(opened: OpenProject, container: CheckedContainer, isSimulated: boolean): ContainerCheck {
+function checkProject(
+  opened: OpenProject,
+  container: CheckedContainer,
+  images: Images,
+  isSimulated: boolean,
+): ContainerCheck {
   const { place } = opened.project;
+  const doubts = new Map<string, Doubt>(opened.doubts.map((doubt) => [doubt.name, doubt]));
   const { refusals, problems } = combined(container, (spec) => {
     const prediction = predictProject(opened, spec, container);
     const ofModules = prediction.started.flatMap((started) => moduleProblems(opened, started, container, isSimulated));
-    return { ...prediction, problems: [...prediction.problems, ...ofModules].map((each) => each + opened.stageNote) };
+    const paths = modulesOf(prediction);
+    const [unreadable = null] = paths.flatMap((path) => readProblemOf(place, prediction.user, path) ?? []);
+    for (const doubt of paths.flatMap((path) => moduleDoubts(place, path)))
+      if (!doubts.has(doubt.name)) doubts.set(doubt.name, doubt);
+    const all = [...prediction.problems, ...ofModules];
+    return { ...prediction, refusal: prediction.refusal ?? unreadable, problems: all.map((each) => each + opened.stageNote) };
   });
   // The package.json around a mapped module can be that of the tests.
   const folder = opened.config === null ? null : dirname(projectPathOf(place, place.workingDirectory, 'package.json'));
   const ofPackages = folder === null ? [] : [...installProblems(folder), ...(isSimulated ? addOnProblems(folder) : [])];
-  const warning = dockerfileWarning(opened, container);
-  const differences =
-    warning === null ? opened.doubts : [{ name: `the image ${container.image} runs as a module`, reason: warning }];
-  return {
-    refusals,
-    problems: [...ofPackages, ...problems],
-    differences: [...differences, ...newerNode(opened.baseImage ?? '')],
-  };
+  const differences = [...doubts.values(), ...(opened.newerNode ?? []), ...unusedDockerfile(opened, container, images)];
+  return { refusals, problems: [...ofPackages, ...problems], differences };
+}
+
+function modulesOf({ started }: Prediction): readonly string[] {
+  return started.flatMap(({ program }) => (program.type === 'module' ? program.path : []));
 }
 
 function moduleProblems(
@@ -197,48 +204,70 @@ function readerOf({ project }: OpenProject, { mounts, files }: Volumes): ReadFil
 }
 
 /** Warns the user of each way in which a container differs from the image of its Dockerfile. */
-export function warnOfDockerfile(opened: OpenProject, spec: ContainerCommand): void {
-  const warning = dockerfileWarning(opened, spec);
-  if (warning !== null) warnOnce(warning);
-  for (const { reason } of opened.doubts) warnOnce(reason);
+export function warnOfDockerfile(opened: OpenProject, spec: ContainerCommand, images: Images): void {
+  for (const { reason } of [...unusedDockerfile(opened, spec, images), ...opened.doubts]) warnOnce(reason);
 }
 
-function dockerfileWarning(opened: OpenProject, spec: ContainerCommand): string | null {
-  const { main, place, mounts } = opened.project;
-  const file = main === null ? undefined : dockerfileIn(place.folder);
-  if (main === null || file === undefined) return null;
-  const differences = differencesOf(opened, spec, { mounts, files: {} }, fileURLToPath(main));
-  if (differences.length === 0) return null;
-  const folder = shownPath(place.folder);
-  const remedy = `to use it, map the image to '${folder}'`;
-  return `the image "${spec.image}" is mapped to a module, but ${join(folder, basename(file))} would start it differently (${differences.join('; ')}): ${remedy}`;
+/** An image that is mapped to a module is in doubt, unless its Dockerfile is shown to start that module alike. */
+function unusedDockerfile(opened: OpenProject, spec: ContainerCommand, images: Images): readonly Doubt[] {
+  const { main, place } = opened.project;
+  const file = main === null ? undefined : dockerfileOfModule(fileURLToPath(main), place.folder);
+  if (file === undefined) return [];
+  const target = shownPath(file === dockerfileIn(place.folder) ? place.folder : file);
+  const doubtOf = (differences: readonly string[]): Doubt => ({
+    name: `the image ${spec.image} runs as a module`,
+    reason: `the image "${spec.image}" is mapped to a module, but ${shownPath(file)} would start it differently (${differences.join('; ')}): to use it, map the image to '${target}'`,
+  });
+  try {
+    const volumes = { mounts: opened.project.mounts, files: {} };
+    const built = openProject(pathToFileURL(file).href, spec, volumes.mounts);
+    const theirs = predictProject(built, spec, volumes);
+    const ours = predictProject(opened, spec, volumes);
+    const startsOurs = modulesOf(ours).some((path) => modulesOf(theirs).includes(path));
+    if (!startsOurs && isMappedTo(images, file, modulesOf(theirs), spec.image ?? '')) return [];
+    const differences = [
+      ...(startsAlike(built, theirs, opened, ours)
+        ? []
+        : ['its command or its shell, which decide what runs and whether SIGTERM arrives']),
+      ...settingsDifferences(built, theirs, spec),
+      ...filesDifferences(built, modulesOf(ours)),
+    ];
+    return [...(differences.length === 0 ? [] : [doubtOf(differences)]), ...(built.newerNode ?? [])];
+  } catch (error) {
+    // The module runs without its Dockerfile, so an error in that must not stop it.
+    return [doubtOf([(error as Error).message])];
+  }
 }
 
-function differencesOf(opened: OpenProject, spec: ContainerCommand, volumes: Volumes, main: string): readonly string[] {
-  const { folder } = opened.project.place;
-  const stemOf = (path: string): string => basename(path).replace(/\.\w+$/, '');
+/** If the Dockerfile builds, a source file stands for the output that has its name. */
+function startsAlike(built: OpenProject, theirs: ContainerPlan, opened: OpenProject, ours: ContainerPlan): boolean {
+  const builds = built.project.place.omissions?.someStageBuilds === true;
+  const nameOf = (path: string): string => (builds ? basename(path).replace(/\.\w+$/, '') : path);
   const summaryOf = ({ launch }: ContainerPlan, { project }: OpenProject): string =>
     JSON.stringify(
-      launch.type === 'module' ? [stemOf(launch.path), launch.args, launch.execArgv] : [launch, project.dialect],
+      launch.type === 'module' ? [nameOf(launch.path), launch.args, launch.execArgv] : [launch, project.dialect],
     );
-  try {
-    const built = openProject(pathToFileURL(folder).href, spec, volumes.mounts);
-    const theirs = predictProject(built, spec, volumes);
-    const stems = theirs.started.flatMap(({ program }) => (program.type === 'module' ? stemOf(program.path) : []));
-    // A module in another folder that the Dockerfile does not lead to is another program, such as a stand-in.
-    if (stems.length > 0 && !stems.includes(stemOf(main)) && !existsSync(join(folder, basename(main)))) return [];
-    const isUnbuilt = theirs.refusal?.includes(`${stemOf(main)}.`) === true;
-    const isSame = isUnbuilt || summaryOf(theirs, built) === summaryOf(predictProject(opened, spec, volumes), opened);
-    const own = new Set(['PATH', ...spec.env.map(({ name }) => name)]);
-    const variables = (built.config?.env ?? []).map(({ name }) => name).filter((name) => !own.has(name));
-    return [
-      ...(isSame ? [] : ['its command or its shell, which decide whether SIGTERM arrives']),
-      ...(variables.length === 0 ? [] : [`ENV ${variables.join(', ')}`]),
-      ...(theirs.user.uid === 0 ? [] : [`the user ${theirs.user.uid}, who cannot write everywhere`]),
-      ...(theirs.stopSignal === 'SIGTERM' ? [] : [`STOPSIGNAL ${theirs.stopSignal}`]),
-    ];
-  } catch {
-    // The module runs without its Dockerfile, so an error in that must not stop it.
-    return [];
-  }
+  if (theirs.launch.type !== 'refused') return summaryOf(theirs, built) === summaryOf(ours, opened);
+  const { entrypoint = [], command = [] } = built.config ?? {};
+  const [program, unbuilt = '', ...args] = [...entrypoint, ...command].filter(
+    (word) => word !== 'docker-entrypoint.sh',
+  );
+  const launch = { type: 'module', path: unbuilt, args, execArgv: [] } as const;
+  return builds && program === 'node' && summaryOf({ ...theirs, launch }, built) === summaryOf(ours, opened);
+}
+
+function settingsDifferences(
+  { config }: OpenProject,
+  theirs: ContainerPlan,
+  spec: ContainerCommand,
+): readonly string[] {
+  const own = new Set(['PATH', ...spec.env.map(({ name }) => name)]);
+  const variables = (config?.env ?? []).map(({ name }) => name).filter((name) => !own.has(name));
+  const { mustNotBeRoot, uid } = spec.privileges ?? {};
+  return [
+    variables.length > 0 && `ENV ${variables.join(', ')}`,
+    theirs.user.uid !== 0 && `the user ${theirs.user.uid}, who cannot write everywhere`,
+    mustNotBeRoot === true && uid === undefined && nonRootProblem(config?.user ?? ''),
+    theirs.stopSignal !== 'SIGTERM' && `STOPSIGNAL ${theirs.stopSignal}`,
+  ].filter((text) => typeof text === 'string');
 }

@@ -27,6 +27,8 @@ import { imagePath } from '../../containers/programs/environment.ts';
 import { joinPath } from '../../shell/interpreter/paths.ts';
 import { developmentPackages } from './development-packages.ts';
 import { doubtsOf, unpacksArchive } from './dockerfile-doubts.ts';
+import { verifyInstalls } from './image-permissions.ts';
+import { newerNodeOfBuild } from './newer-versions.ts';
 import { isFreeFor } from './project-place.ts';
 import { manifestIn, projectPathOf, readIfFile } from './project-view.ts';
 
@@ -34,8 +36,8 @@ export interface OpenProject {
   readonly project: ContainerProject;
   /** Null if the image is mapped to a module. */
   readonly config: ImageConfig | null;
-  /** What the Dockerfile builds on. */
-  readonly baseImage?: string;
+  /** Not empty if this machine has a newer Node.js than the Dockerfile. */
+  readonly newerNode?: readonly Doubt[];
   /** What its Dockerfile does that the container cannot have. */
   readonly doubts: readonly Doubt[];
   /** Ends a message with the stage that is used, if the Dockerfile has a choice. */
@@ -98,11 +100,12 @@ export function openDockerfileProject(url: string, asked: string, mounts: readon
     file === undefined
       ? bare
       : { omissions: omissionsOf(image, file, bare, layout), facts: factsOf(image, shown, layout), ...bare };
+  verifyInstalls(image, place);
   const unbuilt = layout.unbuilt.map((source) => source.slice(1));
   const project = { place, main: null, mounts, unbuilt, lacks, dialect };
   return {
     config,
-    baseImage: image.base.image,
+    newerNode: newerNodeOfBuild(image),
     project,
     doubts: doubtsOf(image, place),
     stageNote: stageNoteOf(image, shown, target !== null),

@@ -18,12 +18,19 @@ import type { PodUser } from '../../../kubernetes/ports/image-facts.ts';
 import { asShellPath } from '../../../platform/nodejs/project-paths.ts';
 import { homeOf } from '../../containers/images/image-accounts.ts';
 import { commandLineOf } from '../../containers/images/launch.ts';
-import { type NodeOptions, nodeOptionsOf, type Refusal, type Variables } from '../../containers/images/node-options.ts';
+import {
+  type NodeOptions,
+  nodeOptionsOf,
+  type Refusal,
+  refused,
+  type Variables,
+} from '../../containers/images/node-options.ts';
 import { type ProjectLaunch, planCommand, planMappedLaunch } from '../../containers/images/project-launch.ts';
 import { environmentOf, imagePath } from '../../containers/programs/environment.ts';
 import { signalNamed } from '../../shell/interpreter/process.ts';
 import { exportedByShell } from '../../shell/interpreter/sh.ts';
 import { isBuildable, type OpenProject, openDockerfileProject } from './dockerfile-project.ts';
+import { readProblemOf } from './image-permissions.ts';
 import { userOf } from './image-user.ts';
 import { lacksPackage } from './omitted-paths.ts';
 import { type ContainerCommand, placeProject } from './project-place.ts';
@@ -77,7 +84,9 @@ export function planContainer(opened: OpenProject, spec: ContainerCommand, read:
   const isAfterShell = launch.type !== 'refused' && launch.isAfterShell === true;
   const folder = asShellPath(project.place.workingDirectory);
   const passed = isAfterShell ? exportedByShell(env, project.dialect ?? 'dash', folder) : env;
-  const noted = launch.type === 'refused' ? { ...launch, message: launch.message + stageNote } : launch;
+  const needed = launch.type === 'module' ? launch.path : project.place.workingDirectory;
+  const problem = launch.type === 'refused' ? launch.message : readProblemOf(project.place, user, needed);
+  const noted = problem === null ? launch : refused(problem + stageNote);
   return { launch: noted, user, env: passed, stopSignal: signalNamed(config?.stopSignal ?? '') ?? 'SIGTERM' };
 }
 

@@ -7,6 +7,7 @@ import { join, sep } from 'node:path';
 import type { Omissions, ProjectPlace } from '../../../kubernetes/ports/container-thread.ts';
 import { isWithin } from '../../../platform/nodejs/project-paths.ts';
 import { omissionTest } from '../../containers/images/omitted-files.ts';
+import { imageFilesOf } from '../container/image-files.ts';
 
 /** The original functions are saved, because the patched `node:fs` of a pod calls this file. */
 const { existsSync, statSync } = fs;
@@ -14,7 +15,8 @@ const tests = new WeakMap<Omissions, ReturnType<typeof omissionTest>>();
 const packageFolders = new WeakMap<Omissions, ReadonlySet<string>>();
 
 /** Returns whether a path of the machine leads to or through a file of the project that the image lacks. */
-export function isOmitted(path: string, { folder, omissions }: Pick<ProjectPlace, 'folder' | 'omissions'>): boolean {
+export function isOmitted(path: string, place: ProjectPlace): boolean {
+  const { folder, omissions } = place;
   if (omissions === undefined || !isWithin(path, folder)) return false;
   const test = tests.get(omissions) ?? omissionTest(omissions);
   tests.set(omissions, test);
@@ -26,7 +28,7 @@ export function isOmitted(path: string, { folder, omissions }: Pick<ProjectPlace
     const own = join(folder, source);
     if (test(source, () => existsSync(own) && statSync(own).isDirectory())) return existsSync(own);
   }
-  return false;
+  return source !== '' && imageFilesOf(place)?.isRemoved(path) === true;
 }
 
 /** Returns the name of the package around a file of the machine if the image lacks that package, or else null. */

@@ -320,7 +320,7 @@ export class NodePrograms {
     }
     const opened = openProject(image.url, spec, files.mountPaths);
     files.showProject(opened.project.place);
-    warnOfDockerfile(opened, spec);
+    warnOfDockerfile(opened, spec, this.#node.settings.images);
     return { name, files, content: { type: 'project', ...opened } };
   }
 

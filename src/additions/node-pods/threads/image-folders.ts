@@ -51,7 +51,7 @@ export class ImageFolders {
   }
 
   #add(folder: string): ProjectLayer {
-    const layer = new ProjectLayer({ folder }, this.#root);
+    const layer = new ProjectLayer({ folder, alias: null, workingDirectory: folder }, this.#root);
     this.#layers.push(layer);
     return layer;
   }

@@ -10,8 +10,6 @@ import type { ProjectPlace } from '../../../kubernetes/ports/container-thread.ts
 import type { Access } from '../container/container-paths.ts';
 import { isOmitted } from '../projects/omitted-paths.ts';
 
-type Place = Pick<ProjectPlace, 'folder' | 'omissions'>;
-
 /** An `own` entry has replaced one that the container has removed. */
 type State = 'placeholder' | 'copy' | 'own';
 
@@ -34,7 +32,7 @@ export class ProjectLayer {
   readonly folder: string;
   /** The folder or file of the machine. */
   readonly original: string;
-  readonly #place: Place;
+  readonly #place: ProjectPlace;
   /** By the path from the project. */
   readonly #states = new Map<string, State>();
   /** The threads of a container append each change of a state to this file, and read those of the others. */
@@ -42,7 +40,7 @@ export class ProjectLayer {
   #journalBytes = 0;
 
   /** `root` is the root folder of the container. */
-  constructor(place: Place, root: string) {
+  constructor(place: ProjectPlace, root: string) {
     this.original = place.folder;
     this.#place = place;
     this.folder = join(root, `.layer-${createHash('sha256').update(place.folder).digest('hex').slice(0, 8)}`);

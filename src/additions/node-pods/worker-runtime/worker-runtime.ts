@@ -262,7 +262,7 @@ export class WorkerRuntime implements ProgramRuntime {
       mounts.map(({ containerPath }) => containerPath.text),
     );
     if (opened.config !== null) this.#projectOf.set(container, opened);
-    warnOfDockerfile(opened, spec);
+    warnOfDockerfile(opened, spec, this.#node.settings.images);
     addImageFiles(opened.project, root);
     const { hasContainerSignals = false } = this.#node.settings;
     return inProject(opened, spec, mounts, !hasContainerSignals ? 'gentle' : spec.sharesProcesses ? 'shared' : 'init');
