@@ -5,6 +5,7 @@
 import { createRequire, runMain } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import type { Resolver } from '../../kubernetes/ports/container-thread.ts';
 import { makeConnectionsSafe } from '../../platform/nodejs/sockets/safe-connections.ts';
 import { runContainer } from '../shell/stand-ins/container-main.ts';
 
@@ -15,7 +16,7 @@ runContainer(async (url, { preloads, preloadFolder, resolver }) => {
   for (const { type, specifier } of preloads) await preload(type, specifier, join(preloadFolder, 'preload'));
   // A container has a thread of its own, so plain JavaScript gets fresh module-level state without being compiled.
   if (resolver !== 'tsx' && !typeScript.test(url)) return importAsMain(url);
-  return importCompiled(url, true, resolver === 'node');
+  return importCompiled(url, true, resolver);
 });
 
 async function preload(type: 'require' | 'import', specifier: string, parent: string): Promise<unknown> {
@@ -25,13 +26,13 @@ async function preload(type: 'require' | 'import', specifier: string, parent: st
   return typeScript.test(url) ? importCompiled(url, false) : import(url);
 }
 
-async function importCompiled(url: string, isMain: boolean, isPlainNode = false): Promise<object> {
+async function importCompiled(url: string, isMain: boolean, resolver: Resolver = 'hooks'): Promise<object> {
   const { compileModule } = await import('../../platform/io/user-modules/compile.ts');
   const { stopCompiler } = await import('../../platform/io/user-modules/esbuild.ts');
   const { instantiateModule } = await import('../../platform/io/user-modules/instantiate.ts');
   const { checkExactImports } = await import('./modules/exact-imports.ts');
   const compiled = await compileModule(url).finally(stopCompiler);
-  if (isPlainNode && compiled.script) checkExactImports(compiled.script);
+  if (compiled.script) checkExactImports(compiled.script, resolver);
   return (await instantiateModule(compiled, isMain)).exports;
 }
 

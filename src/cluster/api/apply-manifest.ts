@@ -123,7 +123,9 @@ async function applyObject(object: AnyObject, target: ApplyTarget, options: Appl
 function applyError(error: unknown, object: AnyObject, title: string): unknown {
   if (!(error instanceof StatusError)) return error;
   const { status } = error;
-  const message = `cannot apply ${title}: ${error.message}${adviceOn(error, object)}`;
+  // The refusal of a patch quotes the whole object before it names the field.
+  const problem = error.message.replace(/^[^\n]*?patch: Invalid value: .*: (?=strict decoding error: )/s, '');
+  const message = `cannot apply ${title}: ${problem}${adviceOn(error, object)}`;
   return Object.assign(statusErrorOf({ ...status, message }), { status });
 }
 

@@ -16,7 +16,7 @@ export interface Preload {
 }
 
 /** What finds the files that a program imports: plain Node.js, tsx, or hooks that can do anything. */
-export type Resolver = 'node' | 'tsx' | 'hooks';
+export type Resolver = 'node' | 'node with transforms' | 'tsx' | 'hooks';
 
 /** What decides which files of a project its image lacks. */
 export interface Omissions {

@@ -106,6 +106,10 @@ test('a refusal names the mistake in the manifest', async () => {
     [`${JSON.stringify(pod({}))}\n---\n# the settings\napiVersion: v1\n`, /document 2 at line 4 has no kind$/],
   ])
     await expect(cluster.apply(manifest)).rejects.toThrow(message);
+  await cluster.apply(pod({}));
+  await expect(cluster.apply(pod({ livenessprobe: {} }))).rejects.toThrow(
+    /^cannot apply [^:]+: strict decoding error: unknown field "spec.containers\[0\].livenessprobe". Correct/,
+  );
 });
 
 test('an object that was exported from one cluster can be applied to another', async () => {

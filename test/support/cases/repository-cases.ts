@@ -1,5 +1,6 @@
 /** Repositories with their Dockerfiles and start scripts, which run in simulation and on threads. */
 import { existsSync, readFileSync } from 'node:fs';
+import Module from 'node:module';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { Cluster, type ClusterOptions } from '../../../src/index.ts';
@@ -139,11 +140,55 @@ const repositoryCases: Readonly<Record<string, RepositoryCase>> = {
     log: /"tool" is no bin/,
     exitCode: 127,
   },
+  'an image that installs nothing has no dependencies': {
+    files: { ...packages, Dockerfile: docker('CMD node main.js'), 'main.js': "require('web');" },
+    log: /Cannot find module 'web'.*\n.*install or copy node_modules/,
+    exitCode: 1,
+  },
+  'a member of a pnpm workspace keeps its dependencies': {
+    files: {
+      ...packages,
+      'pnpm-workspace.yaml': 'packages:\n  - "services/**"\n',
+      'services/shop/api/package.json': '{ "dependencies": { "inner": "1" } }',
+      'services/shop/api/look.js': looks([], ['inner', 'tool']),
+      Dockerfile: docker('RUN pnpm install --prod', 'CMD node services/shop/api/look.js'),
+    },
+    log: 'inner\n',
+  },
+  'plain Node.js knows neither the aliases of tsconfig.json nor the sources of a file': {
+    files: {
+      ...empty('lib/built.js', 'lib/built.ts', 'lib/source.ts'),
+      'tsconfig.json': '{ "compilerOptions": { "paths": { "~/*": ["./lib/*"] } } }',
+      'look.js': looks([], ['~/built', './lib/built', './lib/source']),
+      'look.mjs': imports('~/built.js'),
+      Dockerfile: docker('RUN npm i -g tsx', 'CMD node look.js; node look.mjs; tsx look.js'),
+    },
+    log: './lib/built\nERR_MODULE_NOT_FOUND\n~/built ./lib/built ./lib/source\n',
+  },
+  'an import of JSON needs its attribute': {
+    files: {
+      'with.mjs': "import own from './package.json' with { type: 'json' }; console.log(own.name);",
+      'without.mjs': "import './package.json';",
+      Dockerfile: docker('CMD node --no-warnings with.mjs; node without.mjs'),
+    },
+    log: /^shop\n.*needs an import attribute/s,
+    exitCode: 1,
+  },
+  ...('stripTypeScriptTypes' in Module && {
+    'plain Node.js only strips types': {
+      files: {
+        'main.mts': "enum Size { small } console.log('size', Size.small);",
+        Dockerfile: docker('CMD node --experimental-transform-types main.mts; node main.mts'),
+      },
+      log: /size 0\n.*enum is not supported in strip-only mode/s,
+      exitCode: 1,
+    },
+  }),
   'an import must name its file exactly': {
     files: {
       ...packages,
       ...empty('lib/index.js'),
-      Dockerfile: docker('CMD node look.mjs'),
+      Dockerfile: docker('RUN npm ci', 'CMD node look.mjs'),
       'look.mjs': imports('./lib/index.js', './lib/index', './lib', 'web/part.js', 'web/part'),
     },
     log: 'ok\nERR_MODULE_NOT_FOUND\nERR_UNSUPPORTED_DIR_IMPORT\nok\nERR_MODULE_NOT_FOUND\n',

@@ -103,7 +103,8 @@ function resolverOf(options: readonly Option[]): Resolver {
   if (options.some(({ value = '' }) => compilers.test(value))) return 'tsx';
   const isHook = ({ name, value = '' }: Option): boolean =>
     /-loader$|-specifier-resolution$/.test(name) || /(?:^|[/-])register\b/.test(value);
-  return options.some(isHook) ? 'hooks' : 'node';
+  if (options.some(isHook)) return 'hooks';
+  return options.some(({ name }) => name === '--experimental-transform-types') ? 'node with transforms' : 'node';
 }
 
 function isEnvFile({ name }: Option): boolean {

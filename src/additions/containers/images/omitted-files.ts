@@ -5,7 +5,10 @@
  */
 import type { Omissions } from '../../../kubernetes/ports/container-thread.ts';
 import { baseName, folderName } from '../../shell/interpreter/paths.ts';
+import type { BuildStep } from './build-plan.ts';
 import { ignoreRules } from './dockerignore.ts';
+import { isWithin } from './image-entries.ts';
+import { commandsOfRun } from './run-commands.ts';
 
 /** These commands add no file to a project, apart from packages and what they name. */
 const inertCommand =
@@ -16,8 +19,10 @@ const alwaysThere = /\/(?:node_modules(?:\/|$)|package\.json$)/;
 const envFile = /^\.env(?:$|\.)|\.env$/;
 
 /** Returns whether the commands of RUN steps can make files that they do not name. `manifests` are of the packages. */
-export function canBuild(runs: readonly string[], manifests: readonly string[]): boolean {
-  const commands = runs.flatMap((run) => run.split(/[;&|\n`]|\$\(/)).map((command) => command.trim());
+export function canBuild(steps: readonly BuildStep[], manifests: readonly string[]): boolean {
+  const commands = steps
+    .flatMap((step) => (step.type === 'run' ? commandsOfRun(step) : []))
+    .map(({ words }) => words.map((word) => word ?? '?').join(' '));
   const hasHook = manifests.some((text) => installHook.test(text));
   const isInert = (command: string): boolean =>
     command === '' || (inertCommand.test(command) && !(hasHook && /^(?:npm|pnpm|yarn)\b/.test(command)));
@@ -34,7 +39,6 @@ export function omissionTest(omissions: Omissions): (source: string, isFolder: (
   const { copied, named, lastStageBuilds, someStageBuilds } = omissions;
   const rules = ignoreRules(omissions.dockerignore);
   const isIgnored = (source: string): boolean => source !== '/' && rules.isIgnored(source.slice(1));
-  const isWithin = (path: string, folder: string): boolean => folder === '/' || `${path}/`.startsWith(`${folder}/`);
   const isCopied = (source: string): boolean => copied.some((each) => isWithin(source, each) || isWithin(each, source));
   return (source, isFolder) => {
     if (alwaysThere.test(source) || named.includes(baseName(source))) return false;

@@ -4,7 +4,8 @@
  */
 import { bashGrammar, parseScript } from '../../shell/interpreter/parse-script.ts';
 import { baseName } from '../../shell/interpreter/paths.ts';
-import { type Command, type Script, ShellSyntaxError, type Word } from '../../shell/interpreter/syntax.ts';
+import { type Command, type Item, type Script, ShellSyntaxError, type Word } from '../../shell/interpreter/syntax.ts';
+import type { RunStep } from './build-plan.ts';
 
 /** Null stands for a word that depends on what happens in the build. */
 export type KnownWord = string | null;
@@ -16,20 +17,29 @@ export interface ListedCommand {
   readonly outputs: readonly { readonly path: KnownWord; readonly appends: boolean; readonly isStandard: boolean }[];
   /** False in a branch or a loop. */
   readonly isCertain: boolean;
+  /** True if it depends on the result of a command before it, as after `||`. */
+  readonly mayBeSkipped?: boolean;
+  readonly variables: ReadonlyMap<string, KnownWord>;
   /** `enter` and `leave` surround a subshell, whose `cd` ends with it. */
   readonly scope?: 'enter' | 'leave';
 }
 
 type Variables = Map<string, KnownWord>;
 
-const bare = { words: [], input: null, outputs: [], isCertain: true } as const;
+const bare = { words: [], input: null, outputs: [], isCertain: true, variables: new Map() } as const;
 const unreadable: ListedCommand = { ...bare, words: [null] };
+
+export function commandsOfRun({ script, argv, env }: RunStep, home = '/root'): readonly ListedCommand[] {
+  const variables = new Map([['HOME', home], ...env.map(({ name, value }) => [name, value] as const)]);
+  const isShellScript = script !== null && argv.some((word) => /\b(?:ba|a|da)?sh$/.test(word));
+  return commandsOf(isShellScript ? ['sh', '-c', script.text] : argv, variables);
+}
 
 export function commandsOf(argv: readonly KnownWord[], variables: Variables): readonly ListedCommand[] {
   const [name, ...args] = argv;
   const text = args.at(-1);
   const isShell = /^(?:ba|a|da)?sh$/.test(baseName(name ?? '')) && /^-[a-z]*c$/.test(args.at(-2) ?? '');
-  if (!isShell || typeof text !== 'string') return [{ ...bare, words: argv }];
+  if (!isShell || typeof text !== 'string') return [{ ...bare, words: argv, variables }];
   try {
     return inSubshell(inScript(parseScript(text, bashGrammar), variables));
   } catch (error) {
@@ -43,8 +53,34 @@ function inSubshell(commands: readonly ListedCommand[]): readonly ListedCommand[
 }
 
 function inScript(script: Script, variables: Variables): readonly ListedCommand[] {
-  const commands = script.flatMap(({ pipelines }) => pipelines.flatMap(({ pipeline }) => pipeline.commands));
-  return commands.flatMap((command) => inCommand(command, variables));
+  return script.flatMap((item) => inItem(item, variables));
+}
+
+function inItem({ pipelines }: Item, variables: Variables): readonly ListedCommand[] {
+  let isAfterTest = false;
+  return pipelines.flatMap(({ operator, pipeline }) => {
+    const mayBeSkipped = operator === '||' || isAfterTest;
+    const commands = pipeline.commands.flatMap((command) => inCommand(command, variables));
+    isAfterTest ||= pipeline.commands.some(({ type }) => type === 'condition') || commands.some(isTest);
+    return mayBeSkipped ? commands.map((each) => ({ ...each, mayBeSkipped })) : commands;
+  });
+}
+
+function isTest({ words: [name] }: ListedCommand): boolean {
+  return name === '[' || name === 'test';
+}
+
+/** Returns the result of a condition that only compares known strings, or else null. */
+function resultOf(condition: Script, variables: Variables): boolean | null {
+  const [command, ...others] = inScript(condition, new Map(variables));
+  if (command === undefined || others.length > 0 || !isTest(command) || command.words.includes(null)) return null;
+  const args = command.words.slice(1, command.words[0] === '[' ? -1 : undefined);
+  const [first, second, third] = args;
+  const isNegated = condition[0]?.pipelines[0]?.pipeline.isNegated === true;
+  if (args.length === 2 && (first === '-z' || first === '-n'))
+    return ((second === '') === (first === '-z')) !== isNegated;
+  if (args.length !== 3 || !/^[!=]?=$/.test(second ?? '')) return null;
+  return ((first === third) === (second !== '!=')) !== isNegated;
 }
 
 function inCommand(command: Command, variables: Variables): readonly ListedCommand[] {
@@ -61,9 +97,11 @@ function inCommand(command: Command, variables: Variables): readonly ListedComma
   if (words.length === 0)
     for (const { name, value } of command.assignments) variables.set(name, textOf(value, variables));
   if (words[0] === 'export') for (const word of command.words.slice(1)) setExported(word, variables);
+  if (words[0] === 'unset') for (const name of words.slice(1)) variables.delete(name ?? '');
   const document = command.redirects.findLast(({ operator }) => operator === '<<');
   const input = document === undefined ? null : textOf(document.target, variables);
-  const inner = commandsOf(words, variables);
+  const assigned = command.assignments.map(({ name, value }) => [name, textOf(value, variables)] as const);
+  const inner = commandsOf(words, new Map([...variables, ...assigned]));
   return inner.length === 1 ? [{ ...bare, ...inner[0], input, outputs }] : [...inner, { ...bare, outputs }];
 }
 
@@ -71,6 +109,11 @@ function inCompound(command: Command, variables: Variables): readonly ListedComm
   if (command.type === 'group') {
     const inner = inScript(command.body, variables);
     return command.isSubshell ? inSubshell(inner) : inner;
+  }
+  if (command.type === 'if') {
+    const open = command.branches.find(({ condition }) => resultOf(condition, variables) !== false);
+    if (open === undefined || resultOf(open.condition, variables) === true)
+      return inScript(open?.body ?? command.otherwise ?? [], variables);
   }
   const scripts = [
     ...(command.type === 'if' ? command.branches.flatMap(({ condition, body }) => [condition, body]) : []),

@@ -9,7 +9,7 @@ import { baseName, folderName, joinPath } from '../../shell/interpreter/paths.ts
 import { UsageError } from '../../shell/interpreter/tool.ts';
 import type { RunStep } from './build-plan.ts';
 import { accountCommands, gidOf, ownerOf, rootOwner, uidOf } from './image-accounts.ts';
-import { commandsOf, type ListedCommand } from './run-commands.ts';
+import { commandsOfRun, type ListedCommand } from './run-commands.ts';
 
 export interface RunEffects {
   readonly effects: readonly FileEffect[];
@@ -94,21 +94,17 @@ export function effectsOfRun(step: RunStep, accounts: Accounts, scriptsChangeFil
   const owner = ownerOf(accounts, step.user) ?? rootOwner;
   const build: Build = { accounts, owner, folder: step.workingDirectory || '/' };
   const home = accounts.users.find(({ uid }) => uid === owner.uid)?.home ?? '/';
-  const variables = new Map([['HOME', home], ...step.env.map(({ name, value }) => [name, value] as const)]);
-  const isShellScript = step.script !== null && step.argv.some((word) => /\b(?:ba|a|da)?sh$/.test(word));
   const outer: Build['folder'][] = [];
-  const effects = commandsOf(isShellScript ? ['sh', '-c', step.script.text] : step.argv, variables).flatMap(
-    (command): readonly FileEffect[] => {
-      if (command.scope === 'enter') outer.push(build.folder);
-      if (command.scope === 'leave') build.folder = outer.pop() ?? null;
-      try {
-        return [...effectsOf(command, build, scriptsChangeFiles), ...outputsOf(command, build)];
-      } catch (error) {
-        if (error instanceof UsageError) return [{ type: 'unknown', path: '/', owner }];
-        throw error;
-      }
-    },
-  );
+  const effects = commandsOfRun(step, home).flatMap((command): readonly FileEffect[] => {
+    if (command.scope === 'enter') outer.push(build.folder);
+    if (command.scope === 'leave') build.folder = outer.pop() ?? null;
+    try {
+      return [...effectsOf(command, build, scriptsChangeFiles), ...outputsOf(command, build)];
+    } catch (error) {
+      if (error instanceof UsageError) return [{ type: 'unknown', path: '/', owner }];
+      throw error;
+    }
+  });
   return { effects, accounts: build.accounts };
 }
 

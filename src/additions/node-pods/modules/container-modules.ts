@@ -57,7 +57,7 @@ export class ContainerModules implements GraphContainer {
   constructor(options: ContainerLoader) {
     const { disk, url, resolver, refuseAddOn } = options;
     this.#options = options;
-    this.sources = new ContainerSources(disk, () => resolver === 'node' && !this.module.hasImportHooks);
+    this.sources = new ContainerSources(disk, (kind) => (this.#hasHooks(kind) ? 'hooks' : resolver));
     this.addOns = new AddOns(refuseAddOn);
     this.module = new OwnModule(this.#loading());
     this.#ownMain = this.sources.ownLink(url, fileURLToPath(url))?.url;
@@ -110,6 +110,12 @@ export class ContainerModules implements GraphContainer {
     const file = this.instances.get(url)?.file;
     if (file !== undefined && isCached(file)) delete this.module.class._cache[pathOf(url)];
     this.instances.delete(url);
+  }
+
+  #hasHooks(kind: 'import' | 'require'): boolean {
+    if (this.module.hasImportHooks || kind === 'import') return this.module.hasImportHooks;
+    const { env } = this.#options.process.builtIn('node:process') as NodeJS.Process;
+    return this.module.hasRequireHooks || env['NODE_PATH'] !== undefined;
   }
 
   #placeOf(module: CommonJsModule | null | undefined): Place {

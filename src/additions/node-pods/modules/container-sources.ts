@@ -6,6 +6,7 @@
 import { isBuiltin } from 'node:module';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import type { Resolver } from '../../../kubernetes/ports/container-thread.ts';
 import { compileSource } from '../../../platform/io/user-modules/compile-file.ts';
 import { transformSync } from '../../../platform/io/user-modules/esbuild.ts';
 import type { Files, Parent } from '../../../platform/io/user-modules/module-files.ts';
@@ -13,7 +14,7 @@ import { pathOf } from '../../../platform/io/user-modules/module-url.ts';
 import { notFound, resolveLink } from '../../../platform/io/user-modules/resolve.ts';
 import { foldersAround } from '../../../platform/nodejs/project-paths.ts';
 import type { CompiledFile, Link, StaticImport } from '../../../runtime/ports/modules-port.ts';
-import { inexactImportError } from './exact-imports.ts';
+import { checkStrippable, plainNodeError } from './exact-imports.ts';
 import { type ImportError, omittedPackageError } from './import-error.ts';
 
 /** The files of a container. Its own ones are those of its volumes, and those that it has written. */
@@ -39,15 +40,15 @@ const compiled = new Map<string, CompiledFile>();
 
 export class ContainerSources {
   readonly #disk: ContainerDisk;
-  readonly #isPlainNode: () => boolean;
+  readonly #resolverOf: (kind: Kind) => Resolver;
   /** The URLs of the own files that have been found. */
   readonly #own = new Set<string>();
   /** By URL. `node:fs` sees a file that was found by its path only once it is loaded. */
   readonly #resolved = new Map<string, Link>();
 
-  /** `isPlainNode` returns whether an `import` must name its file exactly. */
-  constructor(disk: ContainerDisk, isPlainNode: () => boolean) {
-    this.#isPlainNode = isPlainNode;
+  /** `resolverOf` returns what would find the files in the real image. */
+  constructor(disk: ContainerDisk, resolverOf: (kind: Kind) => Resolver) {
+    this.#resolverOf = resolverOf;
     this.#disk = disk;
   }
 
@@ -74,6 +75,7 @@ export class ContainerSources {
       prepare: (url) => (this.#own.has(url) ? undefined : files.prepare(url)),
       file: (url) => {
         const file = this.#own.has(url) ? this.#compile(url) : files.file(url);
+        if (/ts$/.test(url) && !this.#own.has(url)) checkStrippable(url, this.#resolverOf('require'));
         const link = this.#resolved.get(url);
         if (link !== undefined) this.#revealed(link);
         return this.#relinked(file);
@@ -119,8 +121,9 @@ export class ContainerSources {
   #errorOf(link: Link, parent: Parent, kind: Kind): ImportError | null {
     const omitted = link.url.startsWith('file:') ? this.#disk.omittedPackageOf(link.url) : null;
     if (omitted !== null) return omittedPackageError(omitted, pathOf(parent.url), kind);
-    const isChecked = kind === 'import' && !parent.url.includes('/node_modules/') && this.#isPlainNode();
-    return isChecked ? inexactImportError(link, parent.url) : null;
+    return parent.url.includes('/node_modules/')
+      ? null
+      : plainNodeError(link, parent.url, kind, this.#resolverOf(kind));
   }
 
   #revealed<Found extends Link>(link: Found): Found {

@@ -2,7 +2,8 @@
 
 export type ImportError = Error & { readonly code: string };
 
-export const omittedPackageRemedy = 'The image has no devDependencies: move the package to dependencies';
+export const omittedPackageRemedy =
+  'The image lacks it: move the package to dependencies, and let the Dockerfile install or copy node_modules';
 
 export function omittedPackageError(name: string, importer: string, kind: 'import' | 'require'): ImportError {
   const head = kind === 'import' ? `package '${name}' imported` : `module '${name}' required`;

@@ -69,6 +69,11 @@ export class OwnModule {
     return own._load !== _load || own._resolveFilename !== _resolveFilename || own.prototype.require !== require;
   }
 
+  /** Whether the container has replaced a function that lets `require` find further files. */
+  get hasRequireHooks(): boolean {
+    return this.class._resolveFilename !== this.#original._resolveFilename || '.ts' in this.class._extensions;
+  }
+
   /** Returns whether the container has its own entry of `_extensions` for a file. */
   isCompiledByHook(filename: string): boolean {
     const extension = extensionOf(this.class, filename);

@@ -22,6 +22,7 @@ import { rootProblemOf } from './image-user.ts';
 import { newerNode } from './newer-versions.ts';
 import { isOmitted } from './omitted-paths.ts';
 import { addOnProblems, installProblems, spawnerProblem } from './package-checks.ts';
+import { packageDoubts } from './package-doubts.ts';
 import type { ContainerCommand } from './project-place.ts';
 import { documentAt, projectPathOf, type ReadFile, readIfFile, viewOf, withDocuments } from './project-view.ts';
 import {
@@ -111,8 +112,10 @@ function combined(container: CheckedContainer, predict: (spec: ContainerCommand)
 
 function checkProject(opened: OpenProject, container: CheckedContainer, isSimulated: boolean): ContainerCheck {
   const { place } = opened.project;
+  const programs: Started[] = [];
   const { refusals, problems } = combined(container, (spec) => {
     const prediction = predictProject(opened, spec, container);
+    programs.push(...prediction.started);
     const ofModules = prediction.started.flatMap((started) => moduleProblems(opened, started, container, isSimulated));
     return { ...prediction, problems: [...prediction.problems, ...ofModules].map((each) => each + opened.stageNote) };
   });
@@ -125,7 +128,7 @@ function checkProject(opened: OpenProject, container: CheckedContainer, isSimula
   return {
     refusals,
     problems: [...ofPackages, ...problems],
-    differences: [...differences, ...newerNode(opened.baseImage ?? '')],
+    differences: [...differences, ...packageDoubts(opened, programs), ...newerNode(opened.baseImage ?? '')],
   };
 }
 

@@ -21,11 +21,10 @@ import {
 import { rootOwner } from '../../containers/images/image-accounts.ts';
 import type { ImageConfig } from '../../containers/images/manifest.ts';
 import { canBuild, namesIn } from '../../containers/images/omitted-files.ts';
-import { packagesBesideProduction } from '../../containers/images/omitted-packages.ts';
 import { type BuildContext, layoutOf, type ProjectLayout } from '../../containers/images/project-layout.ts';
 import { imagePath } from '../../containers/programs/environment.ts';
 import { joinPath } from '../../shell/interpreter/paths.ts';
-import { developmentPackages } from './development-packages.ts';
+import { type DoubtedPackages, lackedPackages } from './development-packages.ts';
 import { doubtsOf, unpacksArchive } from './dockerfile-doubts.ts';
 import { isFreeFor } from './project-place.ts';
 import { manifestIn, projectPathOf, readIfFile } from './project-view.ts';
@@ -38,6 +37,8 @@ export interface OpenProject {
   readonly baseImage?: string;
   /** What its Dockerfile does that the container cannot have. */
   readonly doubts: readonly Doubt[];
+  /** The packages that its image may lack, which matter once a program uses them. */
+  readonly doubtedPackages?: readonly DoubtedPackages[];
   /** Ends a message with the stage that is used, if the Dockerfile has a choice. */
   readonly stageNote: string;
 }
@@ -94,10 +95,8 @@ export function openDockerfileProject(url: string, asked: string, mounts: readon
   const alias = layout.alias === null ? null : resolve(layout.alias);
   const workingDirectory = resolve(layout.workingDirectory);
   const bare = { folder, alias, copies, workingDirectory };
-  const place =
-    file === undefined
-      ? bare
-      : { omissions: omissionsOf(image, file, bare, layout), facts: factsOf(image, shown, layout), ...bare };
+  const { omissions, doubtedPackages = [] } = file === undefined ? {} : omissionsOf(image, file, bare, layout);
+  const place = omissions === undefined ? bare : { omissions, facts: factsOf(image, shown, layout), ...bare };
   const unbuilt = layout.unbuilt.map((source) => source.slice(1));
   const project = { place, main: null, mounts, unbuilt, lacks, dialect };
   return {
@@ -105,6 +104,7 @@ export function openDockerfileProject(url: string, asked: string, mounts: readon
     baseImage: image.base.image,
     project,
     doubts: doubtsOf(image, place),
+    doubtedPackages,
     stageNote: stageNoteOf(image, shown, target !== null),
   };
 }
@@ -139,21 +139,28 @@ function factsOf(image: DockerfileImage, file: string, { root }: ProjectLayout):
 }
 
 /** As in Docker, rules beside the Dockerfile take precedence. */
-function omissionsOf(image: DockerfileImage, file: string, place: ProjectPlace, layout: ProjectLayout): Omissions {
+function omissionsOf(
+  image: DockerfileImage,
+  file: string,
+  place: ProjectPlace,
+  layout: ProjectLayout,
+): { readonly omissions: Omissions; readonly doubtedPackages: readonly DoubtedPackages[] } {
   const { folder, workingDirectory } = place;
   const dockerignore = readIfFile(`${file}.dockerignore`) ?? readIfFile(join(folder, '.dockerignore')) ?? '';
-  const named = packagesBesideProduction(image, { dockerignore, npmrc: readIfFile(join(folder, '.npmrc')) ?? '' });
   const projects = new Set([folder, dirname(projectPathOf(place, workingDirectory, 'package.json'))]);
+  const { missing, doubted } = lackedPackages(image, folder, [...projects], dockerignore);
+  const steps = image.stages.flatMap((stage) => stage?.steps ?? []);
   const runs = image.stages.flatMap((stage) => stage?.runs ?? []);
   const manifests = [folder, dirname(file)].flatMap((each) => readIfFile(join(each, 'package.json')) ?? []);
-  return {
+  const omissions = {
     dockerignore,
-    packages: named === null ? [] : developmentPackages([...projects], named),
+    packages: missing,
     copied: layout.copied,
     named: namesIn(runs),
-    lastStageBuilds: layout.bringsMore || canBuild(image.runs, manifests) || image.steps.some(unpacksArchive),
-    someStageBuilds: canBuild(runs, manifests) || image.stages.some((stage) => stage?.steps.some(unpacksArchive)),
+    lastStageBuilds: layout.bringsMore || canBuild(image.steps, manifests) || image.steps.some(unpacksArchive),
+    someStageBuilds: canBuild(steps, manifests) || steps.some(unpacksArchive),
   };
+  return { omissions, doubtedPackages: doubted };
 }
 
 /** In a monorepo, the Dockerfile of a service names its own folder, by its path from the build context. */

@@ -102,7 +102,9 @@ export function startOfModule(
   const options = checkedOptions(execArgv, env, (file) => read(projectPathOf(place, directory, file)));
   const isMapped = main !== null && path === realpathSync(fileURLToPath(main));
   if (options.resolver === 'tsx' && lacksPackage(place, 'tsx'))
-    throw new Error("Cannot find package 'tsx', because the image has no devDependencies: move it to dependencies");
+    throw new Error(
+      "Cannot find package 'tsx', because the image lacks it: move it to dependencies, and install these",
+    );
   // TypeScript that is mapped without its Dockerfile stands for what a build makes of it.
   const resolver = main !== null && /\.[cm]?tsx?$/.test(path) ? 'tsx' : options.resolver;
   return { url: isMapped ? main : pathToFileURL(path).href, isMapped, args, execArgv, place, ...options, resolver };

@@ -34,8 +34,14 @@ export function omittedPackageOf(file: string, { omissions }: Pick<ProjectPlace,
   if (omissions === undefined || omissions.packages.length === 0) return null;
   const folders = packageFolders.get(omissions) ?? new Set(omissions.packages);
   packageFolders.set(omissions, folders);
+  const { folder, name } = packageAround(file);
+  return folders.has(folder) ? name : null;
+}
+
+/** Returns empty strings for a file outside of `node_modules`. */
+export function packageAround(file: string): { readonly folder: string; readonly name: string } {
   const [folder = '', name = ''] = /^.*[/\\]node_modules[/\\]((?:@[^/\\]+[/\\])?[^/\\]+)/.exec(file) ?? [];
-  return folders.has(folder) ? name.replace('\\', '/') : null;
+  return { folder, name: name.replace('\\', '/') };
 }
 
 /** Returns whether the project has installed a package that its image lacks. */
