@@ -27,6 +27,7 @@ import { dockerfileOfModule, filesDifferences, isMappedTo } from './module-docke
 import { newerNode } from './newer-versions.ts';
 import { isOmitted } from './omitted-paths.ts';
 import { addOnProblems, installProblems, spawnerProblem } from './package-checks.ts';
+import { packageDoubts } from './package-doubts.ts';
 import type { ContainerCommand } from './project-place.ts';
 import { documentAt, projectPathOf, type ReadFile, readIfFile, viewOf, withDocuments } from './project-view.ts';
 import {
@@ -115,20 +116,31 @@ function checkProject(
 ): ContainerCheck {
   const { place } = opened.project;
   const doubts = new Map<string, Doubt>(opened.doubts.map((doubt) => [doubt.name, doubt]));
+  const programs: Started[] = [];
   const { refusals, problems } = combined(container, (spec) => {
     const prediction = predictProject(opened, spec, container);
+    programs.push(...prediction.started);
     const ofModules = prediction.started.flatMap((started) => moduleProblems(opened, started, container, isSimulated));
     const paths = modulesOf(prediction);
     const [unreadable = null] = paths.flatMap((path) => readProblemOf(place, prediction.user, path) ?? []);
     for (const doubt of paths.flatMap((path) => moduleDoubts(place, path)))
       if (!doubts.has(doubt.name)) doubts.set(doubt.name, doubt);
     const all = [...prediction.problems, ...ofModules];
-    return { ...prediction, refusal: prediction.refusal ?? unreadable, problems: all.map((each) => each + opened.stageNote) };
+    return {
+      ...prediction,
+      refusal: prediction.refusal ?? unreadable,
+      problems: all.map((each) => each + opened.stageNote),
+    };
   });
   // The package.json around a mapped module can be that of the tests.
   const folder = opened.config === null ? null : dirname(projectPathOf(place, place.workingDirectory, 'package.json'));
   const ofPackages = folder === null ? [] : [...installProblems(folder), ...(isSimulated ? addOnProblems(folder) : [])];
-  const differences = [...doubts.values(), ...(opened.newerNode ?? []), ...unusedDockerfile(opened, container, images)];
+  const differences = [
+    ...doubts.values(),
+    ...packageDoubts(opened, programs),
+    ...(opened.newerNode ?? []),
+    ...unusedDockerfile(opened, container, images),
+  ];
   return { refusals, problems: [...ofPackages, ...problems], differences };
 }
 

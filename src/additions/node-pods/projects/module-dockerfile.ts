@@ -46,7 +46,7 @@ export function isMappedTo(
 
 /** Lists what the image of a Dockerfile lacks or may have changed, of the files that `modules` can load. */
 export function filesDifferences(
-  { project: { place }, doubts }: OpenProject,
+  { project: { place }, doubts, doubtedPackages }: OpenProject,
   modules: readonly string[],
 ): readonly string[] {
   const isCode = (path: string): boolean =>
@@ -58,7 +58,7 @@ export function filesDifferences(
     .flatMap((path) => pathsIn(dirname(path)))
     .filter((path) => !ofTests.test(nameOf(path)) && isOmitted(path, place) && isCode(path));
   return [
-    ...(place.omissions?.packages.length ? ['no devDependencies'] : []),
+    ...(place.omissions?.packages.length || doubtedPackages?.length ? ['not all of the installed packages'] : []),
     ...(lacking.length > 0 ? [`no ${lacking.map(nameOf).join(', ')}`] : []),
     ...[...doubts, ...modules.flatMap((path) => moduleDoubts(place, path))].map(({ name }) => `the step at ${name}`),
   ];

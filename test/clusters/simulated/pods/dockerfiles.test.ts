@@ -118,7 +118,7 @@ test.each([
   ['line 4: EVN is no instruction', docker('EVN A=1', start), {}],
   ['its command', docker('CMD ["node", "other.js"]'), { mapped: 'src/a.js', files: { 'src/a.js': server() } }],
   ['its command', docker('CMD ["node", "dist/server.js"]'), {}],
-  ['no devDependencies', docker('RUN npm ci --omit=dev', start), { files: withPackages }],
+  ['not all of the installed packages', docker('RUN npm ci --omit=dev', start), { files: withPackages }],
   ['(no lib)', docker('RUN rm -r lib', start), { files: { 'lib/a.js': '' } }],
   ['the step at', docker('RUN ./prepare', start), {}],
   ['will run as root', docker(start), { container: nonRoot }],
