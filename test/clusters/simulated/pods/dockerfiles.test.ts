@@ -132,16 +132,17 @@ test.each([
 test('a module is OK if its Dockerfile builds it, or belongs to another image', async () => {
   const built = docker('RUN npm run build', 'CMD ["node", "dist/server.js"]');
   expect((await stress(testOf(built, { mapped }))).text).toMatch(/^OK/);
-  const own = testOf(docker('CMD node shop.js'), { mapped, files: { 'shop.js': '' } });
+  const own = testOf(docker('CMD node shop.js'), { mapped, files: { 'shop.js': server() } });
   const images = { shop: dirname(own.images.web), ...own.images };
-  expect((await stress({ ...own, images })).text).toMatch(/^OK/);
+  const setup = (cluster: Cluster) => deploy(cluster, 'shop').then(() => own.setup(cluster));
+  expect((await stress({ ...own, images, setup })).text).toMatch(/^OK/);
 });
 
 test.each([
   [docker('USER node', 'RUN npm ci', start), /line 5: the build fails with EACCES.*\/app\/node_modules/],
   [docker(start).replace('node:24', 'alpine:3.23'), /the base image has no "node"/],
   [docker('USER node', start).replace('/app', '/root/app'), /the user 1000 cannot read \/root:/],
-  [docker('RUN chmod 600 *.js', 'USER node', 'CMD node server.js && true'), /cannot read \/app\/server.js/],
+  [docker('RUN chmod 600 *.js', 'USER node', start), /cannot read \/app\/server.js/],
   [docker('RUN rm server.js && npm ci', start), /cannot find module 'server.js'/],
 ])('%j is an obstacle', async (text, message) => {
   await expect(stress(testOf(text, { files: withPackages }))).rejects.toThrow(message);
@@ -165,4 +166,9 @@ test.each([
 ])('%s with %j has Node.js %i', async (base, lines, major) => {
   const own = testOf(`FROM ${base}\n${lines}\nWORKDIR /app\nCOPY . .\n${start}`);
   expect((await stress(own)).text).toContain(`a newer Node.js than ${major}`);
+});
+
+test('a test is not OK if a shell starts a module that its user cannot read', async () => {
+  const verdict = await stress(testOf(docker('COPY --chmod=600 server.js .', 'USER node', 'CMD node server.js; true')));
+  expect(verdict).toMatchObject({ outcome: 'unknown', text: expect.stringContaining('cannot read /app/server.js') });
 });
