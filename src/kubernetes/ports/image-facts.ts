@@ -40,7 +40,7 @@ export type FileEffect =
   | { readonly type: 'owner'; readonly path: string; readonly isRecursive: boolean; readonly owner: Partial<FileOwner> }
   | { readonly type: 'mode'; readonly path: string; readonly isRecursive: boolean; readonly mode: string }
   | { readonly type: 'remove'; readonly path: string }
-  /** May create any files below the path, and leaves the existing ones alone. `installs` is for `npm ci` or the like. */
+  /** May create any files below the path, and leaves the existing ones alone. `installs` is true for `npm ci`. */
   | { readonly type: 'build'; readonly path: string; readonly owner: FileOwner; readonly installs?: boolean }
   /** May create files below the path and change owners and modes. With `edits`, it may also change or remove files. */
   | { readonly type: 'unknown'; readonly path: string; readonly owner: FileOwner; readonly edits?: boolean };

@@ -19,7 +19,7 @@ interface Versions {
 /** The releases with long-term support, from version 4 on. */
 const codenames = 'argon boron carbon dubnium erbium fermium gallium hydrogen iron jod krypton'.split(' ');
 
-/** Finds the version in the address of NodeSource or nodejs.org, in `nvm install 18`, and in a package such as `nodejs18`. */
+/** Finds the version in a URL of NodeSource or nodejs.org, in `nvm install 18`, or in a package like `nodejs18`. */
 const installedNode =
   /(?:nodesource\.com\/(?:setup|node|pub)_|nodejs\.org\/\S*?\bv|\b(?:nvm|fnm) install v?|\bnodejs[-:=~]{0,2})(\d+)/;
 
