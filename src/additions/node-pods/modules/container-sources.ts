@@ -75,7 +75,7 @@ export class ContainerSources {
       prepare: (url) => (this.#own.has(url) ? undefined : files.prepare(url)),
       file: (url) => {
         const file = this.#own.has(url) ? this.#compile(url) : files.file(url);
-        if (/ts$/.test(url) && !this.#own.has(url)) checkStrippable(url, this.#resolverOf('require'));
+        if (url.endsWith('ts') && !this.#own.has(url)) checkStrippable(url, this.#resolverOf('require'));
         const link = this.#resolved.get(url);
         if (link !== undefined) this.#revealed(link);
         return this.#relinked(file);
