@@ -18,12 +18,19 @@ import type { PodUser } from '../../../kubernetes/ports/image-facts.ts';
 import { asShellPath } from '../../../platform/nodejs/project-paths.ts';
 import { homeOf } from '../../containers/images/image-accounts.ts';
 import { commandLineOf } from '../../containers/images/launch.ts';
-import { type NodeOptions, nodeOptionsOf, type Refusal, type Variables } from '../../containers/images/node-options.ts';
+import {
+  type NodeOptions,
+  nodeOptionsOf,
+  type Refusal,
+  refused,
+  type Variables,
+} from '../../containers/images/node-options.ts';
 import { type ProjectLaunch, planCommand, planMappedLaunch } from '../../containers/images/project-launch.ts';
 import { environmentOf, imagePath } from '../../containers/programs/environment.ts';
 import { signalNamed } from '../../shell/interpreter/process.ts';
 import { exportedByShell } from '../../shell/interpreter/sh.ts';
 import { isBuildable, type OpenProject, openDockerfileProject } from './dockerfile-project.ts';
+import { readProblemOf } from './image-permissions.ts';
 import { userOf } from './image-user.ts';
 import { lacksPackage } from './omitted-paths.ts';
 import { type ContainerCommand, placeProject } from './project-place.ts';
@@ -77,7 +84,9 @@ export function planContainer(opened: OpenProject, spec: ContainerCommand, read:
   const isAfterShell = launch.type !== 'refused' && launch.isAfterShell === true;
   const folder = asShellPath(project.place.workingDirectory);
   const passed = isAfterShell ? exportedByShell(env, project.dialect ?? 'dash', folder) : env;
-  const noted = launch.type === 'refused' ? { ...launch, message: launch.message + stageNote } : launch;
+  const needed = launch.type === 'module' ? launch.path : project.place.workingDirectory;
+  const problem = launch.type === 'refused' ? launch.message : readProblemOf(project.place, user, needed);
+  const noted = problem === null ? launch : refused(problem + stageNote);
   return { launch: noted, user, env: passed, stopSignal: signalNamed(config?.stopSignal ?? '') ?? 'SIGTERM' };
 }
 
@@ -102,7 +111,9 @@ export function startOfModule(
   const options = checkedOptions(execArgv, env, (file) => read(projectPathOf(place, directory, file)));
   const isMapped = main !== null && path === realpathSync(fileURLToPath(main));
   if (options.resolver === 'tsx' && lacksPackage(place, 'tsx'))
-    throw new Error("Cannot find package 'tsx', because the image has no devDependencies: move it to dependencies");
+    throw new Error(
+      "Cannot find package 'tsx', because the image lacks it: move it to dependencies, and install these",
+    );
   // TypeScript that is mapped without its Dockerfile stands for what a build makes of it.
   const resolver = main !== null && /\.[cm]?tsx?$/.test(path) ? 'tsx' : options.resolver;
   return { url: isMapped ? main : pathToFileURL(path).href, isMapped, args, execArgv, place, ...options, resolver };
