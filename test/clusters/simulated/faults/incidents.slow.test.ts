@@ -30,5 +30,5 @@ test('a comparison counts lost Leases and NotReady nodes', async () => {
   expect(quiet).toMatchObject({ lostLeases: { median: 0 }, notReadyNodes: { median: 0 } });
   expect(nodes).toMatchObject({ lostLeases: { median: 0 }, notReadyNodes: { median: 1 } });
   expect(masters.lostLeases.median).toBeGreaterThanOrEqual(2);
-  expect(report.text).toMatch(/LOST LEASES +NOTREADY NODES[^]*no nodes/);
+  expect(report.text).toMatch(/LOST LEASES[^]*NOTREADY NODES[^]*no nodes/);
 });

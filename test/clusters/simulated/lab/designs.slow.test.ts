@@ -125,7 +125,7 @@ test('equal designs differ by no more than the report says', async () => {
     ['0', '1', '2'],
     reports.flatMap(({ runs }, index) => runs.map((run) => ({ ...run, design: String(index) }))),
   );
-  expect(pageOf(asOne).result).toMatch(/^The downtime is .*, with differences that are within the noise/);
+  expect(pageOf(asOne).result).toMatch(/^The downtime in eu is .*, with differences that are within the noise/);
   // The intervals are not so large that they hide everything.
   expect(rows.every(({ eu }) => rangeOf(eu).high - rangeOf(eu).low < 10)).toBe(true);
 });

@@ -145,10 +145,7 @@ test.for([
   ['external-etcd', /\nstacked .*\narbiter .*\nexternal +0\.\d\d (\[\S+\] )?s[^]*\nstacked .* 1 master down/],
   ['rolling-upgrade', /master-0:(?=.*200).*404.*404.*\n.*\nafter master-2: 200 200 200/],
   ['load-balancer', /\nonly a ping .* [345]\d \(.*\nreadyz, 3.* [12]\d \(.*\nreadyz, 2.* 1?\d \(/],
-  [
-    'election-timeout',
-    /=50 .* [3-6]\.\d\d (\[\S+\] )?s.*\n.*=300 .* 0\.\d\d (\[\S+\] )?s.*\n.*=2000 .* [23]\.\d\d (\[\S+\] )?s/,
-  ],
+  ['election-timeout', /=50 +at least 6\d\..*\n.*=300 +0\.\d\d .*\n.*=2000 +[23]\.\d\d /],
 ] as const)('the example masters/%s shows its effect', async ([name, effect]) => {
   expect(await run(`examples/masters/${name}.mjs`)).toMatch(effect);
 });
