@@ -92,7 +92,9 @@ function measuresOf(rows: readonly DesignRow[], runs: readonly DesignRun[]): Mea
   const regions = Object.keys(rows[0]?.latency ?? {});
   const hasFaults = runs.some(({ faults }) => faults.length > 0);
   const latencyIn = (region: string, phase: Phase): Measure => {
-    const isMeant = (own: PhaseRow): boolean => own.region === region && own.phase === phase;
+    // The few successes of an outage would look quick.
+    const isMeant = (own: PhaseRow): boolean =>
+      own.region === region && own.phase === phase && own.succeeded.median >= own.failed.median;
     const name = `median latency${inRegion(region)}${hasFaults ? ` ${phase} the faults` : ''}`;
     return measure(name, 'ms', (row) => row.phases.find(isMeant)?.latency?.p50.median);
   };
