@@ -72,8 +72,24 @@ export interface ImageFacts {
   readonly root: string;
   readonly hasUnknownBase: boolean;
   readonly accounts: Accounts;
-  /** The words of its RUN, COPY and ADD instructions. Null if it can have programs that these do not name. */
-  readonly programs: readonly string[] | null;
+  /** Null if the base image is not known. */
+  readonly programs: ImagePrograms | null;
+}
+
+/** Where an image has the programs that are no files of its project. */
+export interface ImagePrograms {
+  /** Their paths. A `*` stands for a folder that is not known. */
+  readonly files: readonly string[];
+  /** The folders of tools such as `cat`. */
+  readonly toolFolders: readonly string[];
+  /** The paths in these folders that the base image lacks. */
+  readonly absent: readonly string[];
+  /** The packages that are installed globally. `.` is the project. */
+  readonly packages: readonly string[];
+  /** The value of PATH in the image. */
+  readonly path: string;
+  /** False if a step may have installed others. */
+  readonly isComplete: boolean;
 }
 
 const nonRootStart = 'container has runAsNonRoot and image';

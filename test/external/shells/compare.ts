@@ -6,7 +6,7 @@ import { Cluster, type ClusterOptions } from '../../../src/index.ts';
 import { temporaryProject } from '../../platform/io/user-modules/projects.ts';
 import { findPackaged } from '../../support/installed.ts';
 import { has } from '../../support/needs.ts';
-import { differences } from './differences.ts';
+import { type Difference, differences } from './differences.ts';
 import { type EntryPoint, type Outcome, titleOf } from './entry-point.ts';
 import { outcomeInPod, writeImage } from './in-pod.ts';
 import { hasNamespaces, outcomeOnLinux } from './on-linux.ts';
@@ -48,7 +48,9 @@ export async function compareInPods(
     const { log, ...actual } = outcomes[index];
     const title = titleOf(each);
     if (isDeepStrictEqual(actual, expected[index])) return false;
-    const isKnown = differences.some((known) => known.title.test(title) && (known.message?.test(log) ?? true));
+    const isAsListed = (known: Difference): boolean =>
+      'message' in known ? known.message.test(log) : known.isExpected(actual, expected[index]);
+    const isKnown = differences.some((known) => known.title.test(title) && isAsListed(known));
     if (!isKnown) expect.soft(actual, `${title}\n${log.replace(/^seen.*\n/gm, '')}`).toEqual(expected[index]);
     return true;
   });

@@ -85,17 +85,27 @@ export function writeProject(folder: string, { files }: EntryPoint): void {
 
 /** These variables describe the machine or the installation of a package manager. The manual lists them. */
 const notCompared =
-  /^(?:_|SHLVL|HOME|HOSTNAME|KUBERNETES_.*|THREEMASTER_PROGRAM|NODE|NODE_PATH|COLOR|EDITOR|YARN_WRAP_OUTPUT|npm_(?:node_)?execpath|p?npm_config_(?!port|loglevel|ignore_scripts|omit|if_present|watch|mode).*)$/;
+  /^(?:_|SHLVL|HOME|HOSTNAME|KUBERNETES_.*|THREEMASTER_PROGRAM|NODE|NODE_PATH|COLOR|EDITOR|YARN_WRAP_OUTPUT|npm_(?:node_)?execpath)$/;
+
+/** Returns whether a variable is a setting that the case does not name. The judge itself sets `offline`. */
+function isDefaultSetting(variable: string, given: EntryPoint): boolean {
+  const name = /^p?npm_config_(.*)/.exec(variable)?.[1];
+  if (name === undefined || /^(?:loglevel|ignore_scripts|omit)$/.test(name)) return false;
+  const { command, env = {}, files = {} } = given;
+  const stated = [...command, ...Object.keys(env), files['.npmrc'], files['.yarnrc']].join(' ');
+  const names = stated.toLowerCase().replaceAll('-', '_').split(/\W+/);
+  return name === 'offline' || !names.some((each) => each.replace(/^(?:__(?:no_)?|npm_config_)/, '') === name);
+}
 
 /** `folder` is where the program has seen the project. */
-export function outcomeOf(exitCode: Outcome['exitCode'], output: string, folder: string): Outcome {
+export function outcomeOf(given: EntryPoint, exitCode: Outcome['exitCode'], output: string, folder: string): Outcome {
   const lines = output.replaceAll(folder, '/app').match(/^seen.*$/gm) ?? [];
   const seen = lines.flatMap((line) => {
     if (!line.startsWith('seen {')) return [line];
     const { env, ...rest } = JSON.parse(line.slice('seen '.length));
     const hasBins = /node_modules\/\.bin/.test(env.PATH);
     const variables = Object.entries({ ...env, PATH: hasBins ? 'with bins' : 'plain' })
-      .filter(([name]) => !notCompared.test(name))
+      .filter(([name]) => !notCompared.test(name) && !isDefaultSetting(name, given))
       .map(([name, value]) => `${name}=${value}`);
     return [`seen ${JSON.stringify(rest)}`, ...variables.toSorted()];
   });

@@ -157,6 +157,9 @@ const ofOneManager = {
       'npx --no-install tool',
       'npx -y -- tool a',
     ].map(words),
+    words('npm start --prefix sub'),
+    { ...words('npm start'), files: { '.npmrc': 'omit[]=dev\nomit[]=optional\n' } },
+    withHooks('npm start', { '.npmrc': 'ignore-scripts=true # For safety\n' }),
     line('cd / && exec npm --prefix "$OLDPWD" start'),
     withHooks('npm start --no-ignore-scripts', { '.npmrc': 'ignore-scripts=true\n' }),
   ],
@@ -168,6 +171,7 @@ const ofOneManager = {
       'pnpm exec node app.js',
     ].map(words),
     line('cd sub && exec pnpm -C .. start'),
+    words('pnpm -C sub start'),
   ],
   yarn: [
     ...[

@@ -6,7 +6,7 @@ import { baseImages, type EntryPoint, graceSeconds, type Outcome, outcomeOf, wri
 
 export function writeImage(folder: string, given: EntryPoint): void {
   const { shell, command, signal = 'SIGTERM' } = given;
-  const installs = `RUN ${shell === 'busybox' ? 'apk add' : 'apt-get install'} bash tini dumb-init && npm install -g pnpm`;
+  const installs = `RUN ${shell === 'busybox' ? 'apk add' : 'apt-get install'} bash tini dumb-init && npm install -g pnpm yarn`;
   const lines = [`FROM ${baseImages[shell]}`, installs, 'WORKDIR /app', 'COPY . .', `STOPSIGNAL ${signal}`];
   writeProject(folder, given);
   writeFileSync(join(folder, 'Dockerfile'), [...lines, `ENTRYPOINT ${JSON.stringify(command)}`].join('\n'));
@@ -42,5 +42,5 @@ export async function outcomeInPod(
   const { exitCode, reason, message = '' } = endOf(await cluster.waitFor(pod, (each) => !!endOf(each), options));
   const log = (await cluster.podLog(pod)) + message;
   await cluster.api.delete(pod);
-  return { log, ...outcomeOf(reason === 'StartError' ? 'cannot start' : exitCode, log, '/app') };
+  return { log, ...outcomeOf(given, reason === 'StartError' ? 'cannot start' : exitCode, log, '/app') };
 }

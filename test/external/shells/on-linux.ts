@@ -9,7 +9,10 @@ import { type EntryPoint, graceSeconds, type Outcome, outcomeOf, writeProject } 
 const unshare = ['--map-root-user', '--net', '--mount', '--pid', '--fork', '--mount-proc', '--kill-child'];
 
 export function hasNamespaces(): boolean {
-  return spawnSync('unshare', [...unshare, 'true']).status === 0;
+  const { status, stderr, error } = spawnSync('unshare', [...unshare, 'true'], { encoding: 'utf8' });
+  if (status !== 0 && process.env['REQUIRE_PROGRAMS'] === 'yes')
+    throw new Error(`unshare fails, and with REQUIRE_PROGRAMS=yes its tests are not skipped: ${error ?? stderr}`);
+  return status === 0;
 }
 
 /** Does what a container runtime does. Unlike `execvp` of C, Python's does not give a file without `#!` to a shell. */
@@ -58,5 +61,5 @@ export async function outcomeOnLinux(given: EntryPoint, root: string, shell: str
     grace = setTimeout(() => (isKilled = process.kill(first, 'SIGKILL')), graceSeconds * 1_000);
   });
   const [exitCode] = await once(child, 'close').finally(() => clearTimeout(grace));
-  return outcomeOf(isKilled ? 137 : output === 'cannot start\n' ? 'cannot start' : exitCode, output, folder);
+  return outcomeOf(given, isKilled ? 137 : output === 'cannot start\n' ? 'cannot start' : exitCode, output, folder);
 }

@@ -136,7 +136,7 @@ const repositoryCases: Readonly<Record<string, RepositoryCase>> = {
   ),
   'the bin of a devDependency is missing': {
     files: { ...packages, Dockerfile: docker('RUN npm ci --omit=dev', 'CMD npx tool') },
-    log: /"tool" is no bin/,
+    log: /"tool" belongs to the package tool, which the image does not install/,
     exitCode: 127,
   },
   'an import must name its file exactly': {
@@ -234,7 +234,7 @@ const repositoryCases: Readonly<Record<string, RepositoryCase>> = {
       'ops/env': 'MODE=file',
     },
     container: { command: ['ops/start.sh'] },
-    log: `tolerated\n/bin/node\n${process.version}\nserver.js /app/ops file\n`,
+    log: `tolerated\n/usr/local/bin/node\n${process.version}\nserver.js /app/ops file\n`,
   },
   'a distroless image has no tools': {
     files: { Dockerfile: 'FROM gcr.io/distroless/nodejs22' },

@@ -32,8 +32,14 @@ const dialects: Rows<Dialect | null> = [
 
 const lacking: Rows<string> = [
   [/distroless(?!.*debug)|^scratch$/, 'sleep true test echo cat ls touch kill curl wget nc npm npx yarn pnpm'],
-  [/^(?:docker\.io\/)?(?:library\/)?node:[^@]*alpine/, 'bash curl'],
-  [/^(?:docker\.io\/)?(?:library\/)?node:[^@]*slim/, 'curl wget'],
+  [/^(?:docker\.io\/)?(?:library\/)?(?:node:[^@]*alpine|alpine(?:[:@]|$))/, 'bash curl'],
+  [/^(?:docker\.io\/)?(?:library\/)?(?:node:[^@]*slim|(?:debian|ubuntu)(?:[:@]|$))/, 'curl wget'],
+];
+
+/** The images whose entry point is Node.js itself. */
+const startedNodes: Rows<string> = [
+  [chainguardNode, '/usr/bin/node'],
+  [/distroless\/nodejs/, '/nodejs/bin/node'],
 ];
 
 /** The account that an image has for services, and the folder in which it starts if that belongs to this account. */
@@ -61,9 +67,9 @@ export function baseImageOf(image: string, path: string): BaseImage {
     rowOf(serviceUsers) ?? (hasNodeUser ? nodeUser : undefined);
   const users = [...systemUsers, ...(service === undefined ? [] : [service])];
   const startsAsService = service?.folder !== undefined || /distroless.*nonroot/.test(image);
-  const startsNode = chainguardNode.test(image) || /distroless\/nodejs/.test(image);
+  const node = rowOf(startedNodes);
   const config = {
-    entrypoint: startsNode ? ['node'] : hasNodeUser ? ['docker-entrypoint.sh'] : [],
+    entrypoint: node !== undefined ? [node] : hasNodeUser ? ['docker-entrypoint.sh'] : [],
     command: [],
     env: [{ name: 'PATH', value: path }],
     workingDirectory: service?.folder ?? '',

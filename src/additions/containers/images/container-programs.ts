@@ -3,16 +3,25 @@
  * tini, and the executable files of the user's project.
  */
 import type { ContainerProject } from '../../../kubernetes/ports/container-thread.ts';
-import { attempt, type Files } from '../../shell/interpreter/files.ts';
-import { joinPath } from '../../shell/interpreter/paths.ts';
+import type { Files } from '../../shell/interpreter/files.ts';
 import { type ExecFailure, forbiddenCode, notFoundCode } from '../../shell/interpreter/script-file.ts';
 import type { Dialect } from '../../shell/interpreter/shell-state.ts';
 import type { Task } from '../../shell/interpreter/tasks.ts';
 import { type Programs, type Tool, type ToolCall, UnsupportedError } from '../../shell/interpreter/tool.ts';
+import { findTool } from '../../shell/interpreter/tools/index.ts';
 import { type ChildHost, runChild } from './child-process.ts';
 import { baseName } from './launch.ts';
 import { launchersOf } from './launchers.ts';
-import { findProgram, missingProgram, type ProjectProgram, type ProjectView, planNode } from './project-launch.ts';
+import {
+  findProgram,
+  isTool,
+  isUserSwitch,
+  locate,
+  missingProgram,
+  type ProjectProgram,
+  type ProjectView,
+  planNode,
+} from './project-launch.ts';
 import { exec, fails, unsupported } from './supervision.ts';
 
 export interface ProgramsHost extends ChildHost, Pick<Programs, 'init'> {
@@ -32,8 +41,8 @@ export class ContainerPrograms implements Programs {
   readonly isDryRun: boolean;
   readonly #host: ProgramsHost;
   readonly #launchers: ReadonlyMap<string, Tool>;
-  /** After a `chmod`, the Dockerfile no longer says which files are executable. */
-  #hasChangedModes = false;
+  /** The modes that `chmod` has given to files of the project. */
+  readonly #modes = new Map<string, number>();
 
   constructor(host: ProgramsHost) {
     const { viewAt } = host;
@@ -46,26 +55,83 @@ export class ContainerPrograms implements Programs {
   }
 
   find(name: string, files: Files, path: string): Tool | null | undefined {
-    const { viewAt, serverCommands } = this.#host;
-    this.#hasChangedModes ||= baseName(name) === 'chmod';
-    const found = viewAt === null ? null : findProgram(name, this.#withChangedModes(viewAt(files.folder)), path);
-    if (found?.type === 'absent') return null;
+    const view = this.#viewAt(files);
+    if (view === null) return this.#builtIn(name);
+    const found = findProgram(name, view, path);
+    if (found?.type === 'absent')
+      return isUserSwitch(name) ? withObstacle(this.#builtIn(name), missingProgram(name, view, path)) : null;
     // The shell itself decides whether a script in a volume can be executed.
     if (found?.type === 'script' && found.isOfVolume && name.includes('/')) return undefined;
-    if (found !== null) return (call) => this.#run(call, found, call.args);
+    const location = locate(name, view, path);
+    if (found === null && location === null) return this.#builtIn(name);
+    const tool: Tool | undefined =
+      found === null
+        ? (this.#builtIn(name) ?? (isTool(name) ? toolOfShell : undefined))
+        : (call) => this.#run(call, found, call.args, location?.path);
+    return location?.doubt === undefined ? tool : withObstacle(tool, location.doubt);
+  }
+
+  locate(name: string, files: Files, path: string): ReturnType<Programs['locate']> {
+    const view = this.#viewAt(files);
+    if (view === null) return undefined;
+    return locate(name, view, path) ?? (findProgram(name, view, path) === null ? undefined : null);
+  }
+
+  isExecutable(path: string, files: Files): boolean | undefined {
+    const view = this.#viewAt(files);
+    if (view === null || path === '') return undefined;
+    const location = locate(path.includes('/') ? path : `./${path}`, view, '');
+    if (location?.type !== 'file') return location === null || location.doubt !== undefined ? undefined : true;
+    const file = projectFileAt(path, view);
+    if (file === null) return undefined;
+    const { mode } = view.imageFileOf(file);
+    return mode === null ? view.firstLineOf(file).startsWith('#!') || undefined : (mode & 0o111) !== 0;
+  }
+
+  #builtIn(name: string): Tool | undefined {
     const own = baseName(name);
-    if (!serverCommands.includes(own)) return this.#launchers.get(own);
-    return (call) => call.ownProcess.run(runChild(call, this.#host, { type: 'server', name: own }, call.args));
+    if (this.#host.serverCommands.includes(own))
+      return (call) => call.ownProcess.run(runChild(call, this.#host, { type: 'server', name: own }, call.args));
+    const tool = this.#launchers.get(own);
+    return tool && own === 'chmod' ? (call) => tool({ ...call, files: this.#withImageModes(call.files) }) : tool;
   }
 
-  #withChangedModes(view: ProjectView): ProjectView {
-    return this.#hasChangedModes
-      ? { ...view, imageFileOf: (file) => ({ ...view.imageFileOf(file), mode: null }) }
-      : view;
+  #viewAt({ folder }: Files): ProjectView | null {
+    const view = this.#host.viewAt?.(folder);
+    if (view === undefined) return null;
+    const imageFileOf: ProjectView['imageFileOf'] = (file) => {
+      const given = view.imageFileOf(file);
+      return { ...given, mode: this.#modes.get(file) ?? given.mode };
+    };
+    return { ...view, imageFileOf };
   }
 
-  missing(name: string, files: Files): string {
-    return missingProgram(name, this.#host.viewAt?.(files.folder) ?? null);
+  /** The files of the shell do not have the modes of the image, so these are kept here. */
+  #withImageModes(files: Files): Files {
+    const known = (path: string): { readonly file: string; readonly mode: number } | null => {
+      const view = this.#viewAt(files);
+      const file = view && projectFileAt(path, view);
+      const mode = file === null ? null : (view?.imageFileOf(file).mode ?? null);
+      return file === null || mode === null ? null : { file, mode };
+    };
+    const own: Pick<Files, 'stat' | 'chmod'> = {
+      stat: (path) => ({ ...files.stat(path), mode: known(path)?.mode ?? files.stat(path).mode }),
+      chmod: (path, mode) => {
+        const file = known(path)?.file;
+        files.chmod(path, mode);
+        if (file !== undefined) this.#modes.set(file, mode);
+      },
+    };
+    return new Proxy(files, {
+      get(_, key) {
+        const value = Reflect.get(Object.hasOwn(own, key) ? own : files, key);
+        return typeof value === 'function' ? value.bind(files) : value;
+      },
+    });
+  }
+
+  missing(name: string, files: Files, path: string): string {
+    return missingProgram(name, this.#viewAt(files), path);
   }
 
   isConverted(path: string, files: Files): boolean {
@@ -79,22 +145,37 @@ export class ContainerPrograms implements Programs {
     return yield* this.#run(call, planned, planned.type === 'module' ? planned.args : []);
   }
 
-  *#run(call: ToolCall, program: Exclude<ProjectProgram, { type: 'absent' }>, args: readonly string[]): Task<number> {
+  *#run(
+    call: ToolCall,
+    program: Exclude<ProjectProgram, { type: 'absent' }>,
+    args: readonly string[],
+    path = call.name,
+  ): Task<number> {
     if (program.type === 'refused') throw unsupported(program.message);
-    if (program.type === 'unexecutable') return yield* notExecuted(call, program, args);
+    if (program.type === 'unexecutable') return yield* notExecuted(call, program, [path, ...args]);
     if (program.type === 'script') return yield* exec(call, [...program.argv, ...args]);
     return yield* call.ownProcess.run(runChild(call, this.#host, program, args));
   }
 }
 
+const toolOfShell: Tool = (call) => (findTool(call.machine, baseName(call.name)) as Tool)(call);
+
+function withObstacle(tool: Tool | undefined, message: string): Tool | undefined {
+  if (tool === undefined) return undefined;
+  return function* (call) {
+    yield* call.report(unsupported(message));
+    return yield* tool(call);
+  };
+}
+
+function projectFileAt(path: string, view: ProjectView): string | null {
+  return view.originOf(path) === 'project' ? view.moduleAt(path) : null;
+}
+
 /** Does what a shell and `execvp` do after `execve` has failed. */
-function* notExecuted(call: ToolCall, { error, message }: ExecFailure, args: readonly string[]): Task<number> {
+function* notExecuted(call: ToolCall, { error, message }: ExecFailure, argv: readonly string[]): Task<number> {
   if (error === 'EACCES') return yield* fails(call, message, forbiddenCode);
   // A RUN that is not understood may have installed the interpreter, or converted the file.
   if (error === 'ENOENT') throw new UnsupportedError(message, { hasRemedy: true, exitCode: notFoundCode });
-  const folders = call.name.includes('/') ? [] : (call.env['PATH'] ?? '').split(':');
-  const path = folders
-    .map((folder) => joinPath(folder, call.name))
-    .find((each) => attempt(() => call.files.stat(each)));
-  return yield* exec(call, ['sh', path ?? call.name, ...args]);
+  return yield* exec(call, ['/bin/sh', ...argv]);
 }

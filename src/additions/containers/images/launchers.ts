@@ -19,6 +19,7 @@ export interface LauncherHost {
 }
 
 export function launchersOf(host: LauncherHost): Readonly<Record<(typeof launcherNames)[number], Tool>> {
+  const tini: Tool = (call) => runTini(call, host.viewAt(call.files.folder));
   const scripts = new PackageScripts(host.viewAt);
   return {
     node: host.node,
@@ -28,7 +29,7 @@ export function launchersOf(host: LauncherHost): Readonly<Record<(typeof launche
     npx: (call) => scripts.run(call, 'npx'),
     yarn: (call) => scripts.run(call, 'yarn'),
     pnpm: (call) => scripts.run(call, 'pnpm'),
-    'cross-env': (call) => supervise(call, ['env', ...call.args], { forward: forwardStops }),
+    'cross-env': (call) => supervise(call, ['/usr/bin/env', ...call.args], { forward: forwardStops }),
     tini,
     'tini-static': tini,
     'dumb-init': (call) => dumbInit(call, host.viewAt(call.files.folder)),
@@ -41,8 +42,11 @@ export function launchersOf(host: LauncherHost): Readonly<Record<(typeof launche
 const tiniOptions = optionTable('g e= s p= v w');
 
 /** With glibc, tini also takes the options after the name of the program for its own. Models tini 0.19. */
-function* tini(call: ToolCall): Task<number> {
-  const options = readOptions(call.args, tiniOptions, call.machine.programs?.dialect === 'busybox');
+function* runTini(call: ToolCall, { programs }: ProjectView): Task<number> {
+  // Only an image with BusyBox has ash.
+  const hasMusl =
+    programs === null ? call.machine.programs?.dialect === 'busybox' : !programs.absent.includes('/bin/ash');
+  const options = readOptions(call.args, tiniOptions, hasMusl);
   const signalsGroup = options.has('g') || 'TINI_KILL_PROCESS_GROUP' in call.env;
   const code = yield* supervise(call, options.operands, {
     forward: (signal, child) => child.signal(signal),

@@ -80,7 +80,7 @@ const syntaxes: Readonly<Record<Manager, Syntax>> = {
 const notOfNpm = names(
   'call global globalconfig help include-workspace-root location package usage userconfig version versions workspace workspaces',
 );
-const ofWorkspaces = /^(?:-w|-ws|-F|-r|--filter|--recursive|--workspaces?)$/;
+const ofWorkspaces = /^(?:-w|--?ws|--?iwr|-F|-r|--filter|--recursive|--workspaces?)$/;
 
 /** npm takes all options before `--` for itself. The others, and npx, take only those before the name. */
 export function requestOf(program: Manager | 'npx', words: readonly string[]): PackageRequest {
@@ -131,8 +131,9 @@ function readOption(manager: Manager, word: string, rest: string[], settings: Ma
   if (ofWorkspaces.test(written))
     throw unsupported(`the option ${written} is not supported: set workingDir to the folder of that package`);
   if (!isSwitch && !isPassedOn) {
-    const remedy =
-      manager === 'npm' ? 'write it as --name=value, or put -- before the arguments of the script' : 'remove it';
+    const isOfScript = manager === 'npm' && written !== '-v' && !notOfNpm.includes(name);
+    const asVariable = option.startsWith('--') && value === undefined ? 'write it as --name=value, or ' : '';
+    const remedy = isOfScript ? `${asVariable}put -- before the arguments of the script` : 'do without it';
     throw unsupported(`the option ${written} is not supported: ${remedy}`);
   }
   const isNextItsValue = manager === 'npm' && value === undefined && /^(?:true|false)$/.test(next ?? '');
@@ -141,10 +142,14 @@ function readOption(manager: Manager, word: string, rest: string[], settings: Ma
 
 /** Reads a file such as `.npmrc`, without the settings of registries. */
 export function settingsIn(text: string, env: Variables): Settings {
-  const lines = text.matchAll(/^[ \t]*([a-z][\w-]*)(?:\[\])?[ \t]*(?:[= \t][ \t]*(.*?))?[ \t]*\r?$/gim);
-  const valueOf = (value: string): string =>
-    value.replace(/^(["'])(.*)\1$/, '$2').replaceAll(/\$\{(\w+)\}/g, (whole, name) => env[name] ?? whole);
-  return new Map([...lines].map(([, name = '', value = 'true']) => [name, valueOf(value)]));
+  const lines = text.matchAll(/^[ \t]*([a-z][\w-]*)(\[\])?[ \t]*(?:[= \t][ \t]*(.*?))?[ \t]*\r?$/gim);
+  const settings = new Map<string, string>();
+  for (const [, name = '', list, written = 'true'] of lines) {
+    const bare = /^(["'])(.*)\1$/.exec(written)?.[2] ?? written.replace(/\s*(?<!\\)[#;].*/, '');
+    const earlier = list !== undefined && settings.has(name) ? `${settings.get(name)}\n\n` : '';
+    settings.set(name, earlier + bare.replaceAll(/\$\{(\w+)\}/g, (whole, variable) => env[variable] ?? whole));
+  }
+  return settings;
 }
 
 /** Reads the variables with a prefix such as `npm_config_`, in any case. */

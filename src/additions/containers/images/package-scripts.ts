@@ -6,6 +6,7 @@ import { joinPath } from '../../shell/interpreter/paths.ts';
 import { readAll } from '../../shell/interpreter/streams.ts';
 import type { Task } from '../../shell/interpreter/tasks.ts';
 import { openReader, type ToolCall } from '../../shell/interpreter/tool.ts';
+import { imagePath } from '../programs/environment.ts';
 import type { Variables } from './node-options.ts';
 import {
   type Manager,
@@ -48,8 +49,12 @@ export class PackageScripts {
     if (this.#depth >= scriptDepthMax) throw unsupported('a script of package.json runs itself: break that cycle');
     const manager = program === 'npx' ? 'npm' : program;
     const request = requestOf(program, call.args);
-    const view = this.#viewAt(call.files.absolute(request.settings.get('prefix') ?? '.'));
-    const { folder = call.files.folder, manifest = null } = view.package() ?? {};
+    const prefix = request.settings.get('prefix');
+    const start = call.files.absolute(prefix ?? '.');
+    const view = this.#viewAt(start);
+    // Only Yarn also looks above a folder that an option names.
+    const isMissing = prefix !== undefined && manager !== 'yarn' && view.originOf('package.json') === null;
+    const { folder = start, manifest = null } = (isMissing ? null : view.package()) ?? {};
     const settings = yield* settingsOf(call, manager, request, folder, manifest);
     this.#depth += 1;
     try {
@@ -96,7 +101,7 @@ function* settingsOf(
     /^(enablePrePostScripts|nodeOptions|scriptShell|shellEmulator|verifyDepsBeforeRun):/m.exec(workspace) ?? [];
   const unknown =
     other ??
-    ['shell-emulator', 'verify-deps-before-run', 'workspace'].find(
+    ['shell-emulator', 'verify-deps-before-run', 'workspace', 'workspaces'].find(
       (name) => (settings.get(name) ?? 'false') !== 'false',
     );
   if (unknown !== undefined)
@@ -142,14 +147,15 @@ class PackageRun {
   }
 
   *start(): Task<number> {
-    const { call, manager, request, view, manifest, settings } = this.#context;
+    const { call, manager, request, view, folder, manifest, settings } = this.#context;
     const { verb, name, args } = request;
     if (verb === 'node')
       return yield* this.#supervise(['node', ...args], { env: { NODE_OPTIONS: call.env['NODE_OPTIONS'] ?? '' } });
     if (verb !== 'exec' && this.#scripts.has(name)) return yield* this.#runWithHooks();
     const isBin = verb === 'exec' || (verb === 'either' && (manager === 'pnpm' || view.binNamed(name) !== null));
     if (isBin) return yield* this.#runBin();
-    if (manifest === null) return yield* fails(call, 'there is no package.json in the working directory');
+    if (manifest === null)
+      return yield* fails(call, `there is no package.json in ${folder}`, manager === 'npm' ? 254 : 1);
     if (settings.get('if-present') === 'true') return 0;
     return yield* fails(call, `package.json has no script "${name}"`);
   }
@@ -213,18 +219,19 @@ class PackageRun {
     const { verb, command } = request;
     const ofRun = manager === 'pnpm' ? 'run-script' : command.replace('-script', '');
     return {
-      PATH: `${joinPath(folder, 'node_modules/.bin')}:${call.env['PATH'] ?? ''}`,
+      PATH: `${joinPath(folder, 'node_modules/.bin')}:${call.env['PATH'] ?? imagePath}`,
       ...(manager !== 'yarn' && { npm_command: verb === 'exec' ? verb : ofRun }),
     };
   }
 
   #variables(event: string, folder: string): Variables {
-    const { call, manager, manifest, settings, exported } = this.#context;
+    const { call, manager, request, manifest, settings, exported } = this.#context;
     return {
       ...this.#commonVariables(),
       ...settingVariables(manager, settings, exported),
       ...manifestVariables(manager, { ...manifest, scripts: Object.fromEntries(this.#scripts) }),
       ...(manager !== 'yarn' && { npm_package_json: joinPath(folder, 'package.json') }),
+      ...(manager === 'npm' && request.settings.has('prefix') && { npm_config_prefix: this.#context.folder }),
       INIT_CWD: (manager === 'yarn' ? call.env['INIT_CWD'] : undefined) ?? call.files.folder,
       npm_lifecycle_event: event,
     };

@@ -4,10 +4,12 @@
  * If the name is mapped to a file, that file is the default command.
  */
 import type { ModuleProgram } from '../../../kubernetes/ports/container-thread.ts';
+import type { ImagePrograms } from '../../../kubernetes/ports/image-facts.ts';
 import { serverClients } from '../../../kubernetes/ports/server-catalog.ts';
-import { joinPath } from '../../shell/interpreter/paths.ts';
+import { folderName, joinPath } from '../../shell/interpreter/paths.ts';
 import { type ExecFailure, interpreterOf } from '../../shell/interpreter/script-file.ts';
 import { findTool } from '../../shell/interpreter/tools/index.ts';
+import { imagePath } from '../programs/environment.ts';
 import { baseName, isNode, type LaunchRequest } from './launch.ts';
 import { type Refusal, refused, splitNodeArguments } from './node-options.ts';
 
@@ -15,6 +17,7 @@ export interface PackageManifest {
   readonly name?: unknown;
   readonly version?: unknown;
   readonly packageManager?: unknown;
+  readonly dependencies?: object;
   readonly scripts?: Readonly<Record<string, unknown>>;
 }
 
@@ -26,6 +29,10 @@ export interface ProjectView {
   readonly unbuilt: readonly string[];
   /** The programs of the built-in shell that the image is known to lack. */
   readonly lacks: readonly string[];
+  /** Null without a Dockerfile, or with an unknown base image. */
+  readonly programs: ImagePrograms | null;
+  /** The working directory. */
+  readonly folder: string;
   readonly hasShell: boolean;
   /** Such as `v24.12.0`. */
   readonly nodeVersion: string;
@@ -39,6 +46,8 @@ export interface ProjectView {
   originOf(path: string): 'project' | 'volume' | null;
   /** Returns the file of a package's bin, or null. */
   binNamed(name: string): string | null;
+  /** Returns the package of a bin if the project has it, but the image does not. */
+  omittedPackageOf(bin: string): string | null;
   /** Keeps a byte order mark and a carriage return. */
   firstLineOf(file: string): string;
   /**
@@ -46,8 +55,6 @@ export interface ProjectView {
    * true if a RUN removes its carriage returns.
    */
   imageFileOf(file: string): { readonly mode: number | null; readonly isConverted: boolean };
-  /** Whether the Dockerfile may have added a program to its base image. True without a Dockerfile. */
-  mayInstall(program: string): boolean;
   /** Returns the package.json whose scripts npm runs, and its folder. */
   package(): { readonly folder: string; readonly manifest: PackageManifest } | null;
 }
@@ -70,6 +77,15 @@ export type ProjectProgram =
   | { readonly type: 'absent' }
   | Refusal;
 
+/** Where a command is in the image. */
+export interface Location {
+  /** `file` is one of the project or of a volume. */
+  readonly type: 'file' | 'bin' | 'builtIn';
+  readonly path: string;
+  /** The obstacle to report if it is not known that the image has it. */
+  readonly doubt?: string;
+}
+
 type Found = Pick<ModuleProgram, 'path' | 'warning'>;
 
 /** The programs that start others, and that the shell has in place of the real ones. */
@@ -90,13 +106,15 @@ export const launcherNames = [
   'docker-entrypoint.sh',
 ] as const;
 
+export const officialEntryPointPath = '/usr/local/bin/docker-entrypoint.sh';
+
 /** The tools for the network that a container has in simulation, too. */
 export const networkCommands = ['nc', 'netcat', 'wget', 'curl', 'nslookup', 'getent'] as const;
 
 const modulePath = /\.[cm]?[jt]sx?$/;
 const binPath = /(?:^|\/)node_modules\/\.bin\/[^/]+$/;
-/** No base image has these launchers. */
-const installedLaunchers = /^(?:pnpm|tini|tini-static|dumb-init|tsx|cross-env)$/;
+/** A real shell has these itself, so it does not search them. */
+const ofShells = /^(?:echo|printf|test|\[|true|false|pwd|time)$/;
 const shells = /^(?:ba|a|da)?sh$/;
 /** Other programs that images often have. No module expects these as its first argument. */
 const otherPrograms =
@@ -133,7 +151,8 @@ export function planCommand(argv: readonly string[], view: ProjectView, folders:
   if (name === undefined) return refused('the image names no program: add a CMD to its Dockerfile, or set command');
   const found = findProgram(name, view, folders);
   if (found?.type === 'refused') return found;
-  if (found?.type === 'absent') return refused(missingProgram(name, view));
+  if (locate(name, view, folders)?.doubt !== undefined || isUserSwitch(name)) return { type: 'command', argv };
+  if (found?.type === 'absent') return refused(missingProgram(name, view, folders));
   if (found?.type === 'unexecutable') return refused(`Linux cannot execute "${name}": ${found.message}`);
   if (found?.type === 'module') return { ...found, args };
   if (!view.hasShell && (found !== null || shells.test(baseName(name))))
@@ -141,7 +160,7 @@ export function planCommand(argv: readonly string[], view: ProjectView, folders:
   if (found !== null) return { type: 'command', argv };
   if (isNode(name)) return planNode(args, view);
   if (baseName(name) === 'docker-entrypoint.sh') return planAfterEntryPoint(args, view, folders);
-  return isBuiltIn(name) ? { type: 'command', argv } : refused(missingProgram(name, view));
+  return isBuiltIn(name) ? { type: 'command', argv } : refused(missingProgram(name, view, folders));
 }
 
 function planAfterEntryPoint(args: readonly string[], view: ProjectView, folders: string): ProjectLaunch | Refusal {
@@ -161,10 +180,10 @@ export function afterEntryPoint(args: readonly string[], view: ProjectView, fold
   const [first = ''] = args;
   const file = first === '' ? null : view.moduleAt(first);
   const found = findProgram(first, view, folders);
-  const isForbidden = found?.type === 'unexecutable' && found.error === 'EACCES';
+  const isNoProgram = found?.type === 'absent' || (found?.type === 'unexecutable' && found.error === 'EACCES');
   const isModule = file !== null && !/^#!.*sh\b/.test(view.firstLineOf(file)) && !first.endsWith('.sh');
   const isForNode =
-    found === null ? !isBuiltIn(first) && (isModule || modulePath.test(first)) : isForbidden && isModule;
+    found === null ? !isBuiltIn(first) && (isModule || modulePath.test(first)) : isNoProgram && isModule;
   return isForNode || first.startsWith('-') ? ['node', ...args] : args;
 }
 
@@ -179,19 +198,67 @@ export function planNode(
   return refused(`cannot find module '${split.path}' in the container: ${buildAdvice(view)}`);
 }
 
-/** Finds a file by its path or in `folders`, or the bin of a package. Returns null for a tool or a launcher. */
-export function findProgram(name: string, view: ProjectView, folders: string): ProjectProgram | null {
-  const searched = name.includes('/') ? [name] : folders.split(':').map((folder) => joinPath(folder, name));
-  const own = searched.find((path) => !binPath.test(path) && view.originOf(path) !== null);
+/** Finds a command as `execvp` does: at its path, or in the first folder of `folders` that has it. */
+export function locate(name: string, view: ProjectView, folders: string): Location | null {
+  const paths = name.includes('/') ? [name] : foldersIn(folders).map((folder) => joinPath(folder, name));
+  const isThere = isBuiltIn(name) && !view.lacks.includes(baseName(name));
+  for (const path of paths) {
+    if (!binPath.test(path) && view.originOf(path) !== null) return { type: 'file', path };
+    if (isThere && hasBuiltIn(joinPath(path.startsWith('/') ? '' : view.folder, path), view))
+      return { type: 'builtIn', path };
+  }
+  if (isThere && ofShells.test(name)) return { type: 'builtIn', path: name };
+  return isThere || !isBuiltIn(name) ? locateInstalled(name, paths, view) : null;
+}
+
+function foldersIn(path: string): readonly string[] {
+  return (path || imagePath).split(':');
+}
+
+function hasBuiltIn(path: string, { programs }: ProjectView): boolean {
+  if (programs === null)
+    return path === officialEntryPointPath || (isTool(path) && /^(?:\/usr)?\/bin$/.test(folderName(path)));
+  const { files, toolFolders, absent } = programs;
+  return files.includes(path) || (isTool(path) && toolFolders.includes(folderName(path)) && !absent.includes(path));
+}
+
+/** Finds the bin of a package, or a program whose folder is not known. */
+function locateInstalled(name: string, paths: readonly string[], view: ProjectView): Location | null {
+  const { programs } = view;
   const base = baseName(name);
-  const findsBins = /node_modules\/\.bin\/?(?::|$)/.test(folders) || binPath.test(name) || view.mayInstall(base);
-  const isInstalled =
-    view.mayInstall(base) || (findsBins && (/^(?:tsx|cross-env)$/.test(base) || binOf(base, view) !== null));
-  if (own === undefined && (view.lacks.includes(base) || (installedLaunchers.test(base) && !isInstalled)))
-    return { type: 'absent' };
-  if (own === undefined && isBuiltIn(name)) return null;
+  const type = isBuiltIn(name) ? 'builtIn' : 'bin';
+  const bin = binOf(base, view);
+  const isDependency = type === 'builtIn' && Object.hasOwn(view.package()?.manifest.dependencies ?? {}, base);
+  const link = paths.find((path) => binPath.test(path) || programs?.files.includes(path));
+  if (link !== undefined && (bin !== null || isDependency)) return { type, path: link };
+  // A program whose folder is not known is taken to be in the PATH of its image, which a pod or a script can replace.
+  const usual = foldersIn(programs?.path ?? '');
+  const fitting = paths.filter((path) =>
+    name.includes('/') ? name.startsWith('/') : usual.includes(folderName(path)),
+  );
+  const path = fitting.find((each) => folderName(each) === '/usr/local/bin') ?? fitting[0];
+  const isPossible = type === 'bin' ? bin !== null && !name.includes('/') : base !== baseName(officialEntryPointPath);
+  if (path === undefined || !isPossible) return null;
+  if (programs === null || programs.files.includes(`*/${base}`) || serverClients.includes(base)) return { type, path };
+  const owner = /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(bin?.replaceAll('\\', '/') ?? '')?.[1] ?? '.';
+  if (bin !== null && programs.packages.includes(owner)) return { type, path };
+  const doubt = `the image has "${name}" only if a step that is not modelled installs it: install it with a package manager, in a RUN of the last stage`;
+  return programs.isComplete ? null : { type, path, doubt };
+}
+
+/** Returns whether a command is `gosu` or `su-exec`. An image that lacks it has an obstacle, but its service starts. */
+export function isUserSwitch(name: string): boolean {
+  return name === 'gosu' || name === 'su-exec';
+}
+
+/** Returns what a command runs. Returns null for a tool or a launcher, and for a name that is not known. */
+export function findProgram(name: string, view: ProjectView, folders: string): ProjectProgram | null {
+  const location = locate(name, view, folders);
+  if (location?.type === 'builtIn') return null;
+  const own = location?.type === 'file' ? location.path : undefined;
   const isPath = own !== undefined || name.includes('/') || modulePath.test(name);
-  const found = isPath ? fileOf(own ?? name, view) : foundAt(findsBins ? binOf(name, view) : null);
+  const found = isPath ? fileOf(own ?? name, view) : foundAt(location && binOf(name, view));
+  if (location === null && isBuiltIn(name) && (found === null || view.main === null)) return { type: 'absent' };
   if (found === null) return null;
   const isOfVolume = view.originOf(own ?? '') === 'volume';
   // An installer makes each bin executable, and removes the carriage return from its first line.
@@ -202,7 +269,7 @@ export function findProgram(name: string, view: ProjectView, folders: string): P
   const line = view.firstLineOf(found.path).replace(isConverted ? /\r$/ : /$^/, '');
   if (mode === null && !line.includes('#!') && modulePath.test(found.path))
     return { type: 'module', execArgv: [], ...found };
-  const program = programOf(name, found, line, mode === null || (mode & 0o111) !== 0, view);
+  const program = programOf(name, found, line, mode === null || (mode & 0o111) !== 0, view, folders);
   // The shell checks a file of a volume when it runs it, because the file can change until then.
   if (isOfVolume && program.type !== 'module' && program.type !== 'refused')
     return { type: 'script', argv: [own ?? name], isOfVolume };
@@ -210,7 +277,14 @@ export function findProgram(name: string, view: ProjectView, folders: string): P
 }
 
 /** For a script, `argv` has only its interpreter. */
-function programOf(name: string, found: Found, line: string, isExecutable: boolean, view: ProjectView): ProjectProgram {
+function programOf(
+  name: string,
+  found: Found,
+  line: string,
+  isExecutable: boolean,
+  view: ProjectView,
+  folders: string,
+): ProjectProgram {
   const other = refused(
     `"${name}" is no program of Node.js or the shell: start the service without it, by setting command`,
   );
@@ -218,22 +292,37 @@ function programOf(name: string, found: Found, line: string, isExecutable: boole
   const interpreter = interpreterOf(line, isExecutable);
   if (interpreter.type === 'unexecutable') return interpreter;
   const [program = '', argument] = interpreter.words;
-  if (view.lacks.includes(baseName(program)))
-    return { type: 'unexecutable', error: 'ENOENT', message: missingProgram(program, view) };
-  const isPlain = baseName(program) === 'env' ? isNode(argument ?? '') : isNode(program) && argument === undefined;
+  if (isBuiltIn(program) && locate(program, view, folders) === null)
+    return { type: 'unexecutable', error: 'ENOENT', message: missingProgram(program, view, folders) };
+  const node = baseName(program) === 'env' ? (argument ?? '') : argument === undefined ? program : '';
+  const location = isNode(node) ? locate(node, view, folders) : null;
+  const isPlain = location !== null && location.doubt === undefined;
   if (isPlain) return { type: 'module', execArgv: [], ...found };
   const isKnown = line.split(/[\s!]+/).some((word) => isNode(word) || shells.test(baseName(word)));
   return isKnown ? { type: 'script', argv: interpreter.words, isOfVolume: false } : other;
 }
 
 /** Says that a command does not exist, and what to do. `view` is null in an image without a project. */
-export function missingProgram(name: string, view: ProjectView | null): string {
+export function missingProgram(name: string, view: ProjectView | null, folders = ''): string {
   if (view === null)
     return `"${name}" is no tool of the built-in shell: do without it, or list the container in notSimulated.containers`;
   const base = baseName(name);
-  if (!name.includes('/') && (binOf(name, view) ?? (modulePath.test(name) ? view.moduleAt(name) : null)) !== null)
+  const isBare = !name.includes('/');
+  const omitted = /^\w[\w.-]*$/.test(base) ? view.omittedPackageOf(base) : null;
+  if (omitted !== null && (isBare || binPath.test(name)))
+    return `"${name}" belongs to the package ${omitted}, which the image does not install: move it to dependencies`;
+  const elsewhere = isBuiltIn(name) ? locate(base, view, view.programs?.path ?? '') : null;
+  if (elsewhere?.type === 'builtIn' && elsewhere.doubt === undefined && (isBare || !name.endsWith('.sh'))) {
+    const hint = folders.includes('$') ? ', because a manifest does not expand $PATH' : '';
+    return isBare
+      ? `"${name}" is not in PATH${hint}: add ${folderName(elsewhere.path)} to it`
+      : `the image has no ${name}: write ${elsewhere.path}`;
+  }
+  if (isBare && (binOf(name, view) ?? (modulePath.test(name) ? view.moduleAt(name) : null)) !== null)
     return `"${name}" is not in the PATH of the image: start it with ${modulePath.test(name) ? 'node' : 'npx, or add node_modules/.bin to PATH'}`;
-  if (view.lacks.includes(base) || installedLaunchers.test(base))
+  if (/^(?:tsx|cross-env)$/.test(base))
+    return `"${name}" is not in the PATH of the image: add its package to dependencies, and start it with npx or a script`;
+  if (isBuiltIn(name) && (isBare || !name.endsWith('.sh')))
     return `the base image has no "${base}": add it in the Dockerfile, or do without it`;
   if (/\s/.test(name)) return 'the name of the program has a space: give each argument a string of its own';
   if (name.includes('/') || modulePath.test(name)) return `"${name}" is no file of the container: ${buildAdvice(view)}`;
@@ -243,7 +332,7 @@ export function missingProgram(name: string, view: ProjectView | null): string {
 /** Returns whether the shell has a tool of this name in every image. */
 export function isTool(name: string): boolean {
   const names: readonly string[] = [...networkCommands, ...serverClients];
-  return names.includes(baseName(name)) || findTool({ tool: () => undefined }, name) !== undefined;
+  return names.includes(baseName(name)) || findTool({ tool: () => undefined }, baseName(name)) !== undefined;
 }
 
 function isBuiltIn(name: string): boolean {

@@ -1,4 +1,5 @@
 /** Emulates `gosu` and `su-exec`, with which the entry point of a `worker` container gives up root. */
+import { baseName } from '../../shell/interpreter/paths.ts';
 import type { Tool } from '../../shell/interpreter/tool.ts';
 import { findTool } from '../../shell/interpreter/tools/index.ts';
 import { homeOf, userNamed } from './image-accounts.ts';
@@ -11,7 +12,7 @@ export function userSwitches(): Readonly<Record<'gosu' | 'su-exec', Tool>> {
   const prepared = new Set<string>();
   const preparing: Tool = function* (call) {
     for (const word of call.args) if (!word.startsWith('-')) prepared.add(call.files.absolute(word));
-    return yield* (findTool(call.machine, call.name) as Tool)(call);
+    return yield* (findTool(call.machine, baseName(call.name)) as Tool)(call);
   };
   const asUser: Tool = function* (call) {
     const { args, ownProcess, machine, stderr } = call;

@@ -19,6 +19,7 @@ import {
   readDockerfile,
 } from '../../containers/images/dockerfile-image.ts';
 import { rootOwner } from '../../containers/images/image-accounts.ts';
+import { dialectOf, programsOf } from '../../containers/images/image-programs.ts';
 import type { ImageConfig } from '../../containers/images/manifest.ts';
 import { canBuild, namesIn } from '../../containers/images/omitted-files.ts';
 import { packagesBesideProduction } from '../../containers/images/omitted-packages.ts';
@@ -85,7 +86,8 @@ export function openDockerfileProject(url: string, asked: string, mounts: readon
     mounts.some((mount) => isWithin(resolve(wanted), resolve(mount)))
       ? null
       : ([wanted, ...spareAliases].find((each) => isFree(resolve(each))) ?? null);
-  const { config, dialect, lacks } = image;
+  const { config, lacks } = image;
+  const dialect = dialectOf(image);
   const layout = layoutOf(image, contextIn(folder), asked || config.workingDirectory || '/', aliasFor);
   const copies = layout.copies
     .map((copy) => ({ path: resolve(copy.path), source: resolve(folder, `.${copy.source}`) }))
@@ -123,7 +125,7 @@ function stageNoteOf({ names, target, stages }: DockerfileImage, file: string, i
 }
 
 function factsOf(image: DockerfileImage, file: string, { root }: ProjectLayout): ImageFacts {
-  const { target, named, isKnown, base } = image;
+  const { target, isKnown, base } = image;
   const isComplete = !hasUnknownParts(image);
   const volumes = Object.keys(image.config.description?.Volumes ?? {}).map(
     (path) => ({ type: 'folder', path: joinPath('/', path), owner: rootOwner, line: 0 }) as const,
@@ -135,7 +137,7 @@ function factsOf(image: DockerfileImage, file: string, { root }: ProjectLayout):
     ...(index === target ? [...volumes, ...ofBase] : []),
   ]);
   const accounts = { ...image.accounts, isComplete };
-  return { file, stages, target, root, accounts, hasUnknownBase: !isKnown, programs: isComplete ? named : null };
+  return { file, stages, target, root, accounts, hasUnknownBase: !isKnown, programs: programsOf(image) };
 }
 
 /** As in Docker, rules beside the Dockerfile take precedence. */

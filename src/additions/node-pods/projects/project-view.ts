@@ -17,7 +17,7 @@ import {
 } from '../../../platform/nodejs/project-paths.ts';
 import type { PackageManifest, ProjectView } from '../../containers/images/project-launch.ts';
 import { imageFilesOf } from '../container/image-files.ts';
-import { isOmitted, lacksPackage, omittedPackageOf } from './omitted-paths.ts';
+import { isOmitted, omittedPackageOf } from './omitted-paths.ts';
 
 /** Returns the content of a file of the container, or null if there is none. */
 export type ReadFile = (path: string) => string | null;
@@ -25,15 +25,12 @@ export type ReadFile = (path: string) => string | null;
 export interface Manifest extends PackageManifest {
   readonly main?: unknown;
   readonly bin?: string | Readonly<Record<string, string>>;
-  readonly dependencies?: object;
   readonly devDependencies?: object;
   readonly optionalDependencies?: object;
   readonly peerDependencies?: object;
   readonly workspaces?: readonly string[] | { readonly packages: readonly string[] };
 }
 
-/** The shell has these in place of the bins of packages. */
-const ofPackages = ['tsx', 'cross-env'];
 const extensions = ['', '.js', '.json'];
 
 /** `directory` is the working directory of a process. */
@@ -54,10 +51,14 @@ export function viewOf(project: ContainerProject, directory: string, given: Read
   const volumesAround = (path: string): readonly string[] => mounts.map(pathOf).filter((at) => isWithin(path, at));
   const isOwn = (path: string): boolean => isWithin(path, place.folder) || volumesAround(path).length > 0;
   const inProject = (path: string): string => (isWithin(path, place.folder) ? path : place.folder);
+  const installedBin = (name: string): string | null =>
+    binNamed(name, inProject(dirname(pathOf('package.json'))), main);
   return {
     main,
     unbuilt,
-    lacks: [...lacks, ...ofPackages.filter((name) => lacksPackage(place, name))],
+    lacks,
+    programs: place.facts?.programs ?? null,
+    folder: asShellPath(directory),
     hasShell: dialect !== null,
     nodeVersion: process.version,
     readsArguments: () => /\b(?:container|args|argv|parseArgs)\b/.test(readIfFile(main ?? '') ?? ''),
@@ -72,17 +73,13 @@ export function viewOf(project: ContainerProject, directory: string, given: Read
       return isOfProject ? 'project' : 'volume';
     },
     binNamed(name) {
-      const file = binNamed(name, inProject(dirname(pathOf('package.json'))), main);
+      const file = installedBin(name);
       return file === null || omittedPackageOf(file, place) !== null ? null : file;
     },
+    omittedPackageOf: (bin) => omittedPackageOf(installedBin(bin) ?? '', place),
     firstLineOf: (file) =>
       byteOrderMarkOf(file) + ((read(file) ?? readIfFile(file))?.split('\n', 1)[0] ?? '').replace(/^\uFEFF/, ''),
     imageFileOf: (file) => imageFileOf(place, pathOf(file)),
-    mayInstall(program) {
-      const words = place.facts?.programs ?? null;
-      const hasCorepack = /^(?:pnp[mx]|yarn)$/.test(program) && words?.includes('corepack') === true;
-      return words === null || hasCorepack || words.some((word) => word === program || word.startsWith(`${program}-`));
-    },
     package: packageAround,
   };
 }

@@ -12,7 +12,7 @@ import { kill, setTrap, waitFor } from './signal-commands.ts';
 import { FatalError } from './syntax.ts';
 import { ended, type Task } from './tasks.ts';
 import { Leave, type Shell, UnsupportedError } from './tool.ts';
-import { findCommand } from './tools/index.ts';
+import { pathOfCommand } from './tools/index.ts';
 import {
   declare,
   exportVariables,
@@ -54,7 +54,7 @@ const builtInCommands: Readonly<Record<string, BuiltIn>> = {
   eval: (shell, args) => shell.runText(args.join(' ')),
   exec,
   command: describeOrRun,
-  type: (shell, args) => describeOrRun(shell, ['-v', ...args.filter((word) => !/^-[pP]$/.test(word))]),
+  type: describe,
   read: readVariables,
   mapfile: readLines,
   readarray: readLines,
@@ -178,17 +178,43 @@ function* setOptions(shell: Shell, args: readonly string[]): Task<number> {
 }
 
 function* describeOrRun(shell: Shell, args: readonly string[]): Task<number> {
-  const { state, machine } = shell;
-  const [flag, name = ''] = args;
+  const { state, streams } = shell;
+  const [flag, ...names] = args;
   if (flag !== '-v' && flag !== '-V')
-    return args.length === 0
-      ? 0
-      : yield* shell.runWithoutFunctions(flag === '-p' || flag === '--' ? args.slice(1) : args);
-  const isKnown = builtInCommand(name, state) !== undefined || state.functions.has(name);
-  const isThere = findCommand(machine, name, state.files, state.get('PATH')) !== undefined;
-  if (!isKnown && !isThere && interpreterAt(state, name) === null) return state.isBash ? 1 : notFoundCode;
-  yield* shell.streams.stdout.write(isKnown || name.includes('/') ? `${name}\n` : `/bin/${name}\n`);
-  return 0;
+    return args.length === 0 ? 0 : yield* shell.runWithoutFunctions(flag === '-p' || flag === '--' ? names : args);
+  let code = state.isBash ? 1 : notFoundCode;
+  // Only bash reads more than one name, and it succeeds if it finds any.
+  for (const name of state.isBash ? names : names.slice(0, 1)) {
+    const path = yield* meaningOf(shell, name);
+    if (path === null) continue;
+    yield* streams.stdout.write(`${path}\n`);
+    code = 0;
+  }
+  return code;
+}
+
+/** dash takes an option of `type` for a name. */
+function* describe(shell: Shell, args: readonly string[]): Task<number> {
+  const { state, streams } = shell;
+  const [first = ''] = args;
+  const hasOption = !state.isDash && first.startsWith('-');
+  if (hasOption && !/^-[pP]$/.test(first)) throw new UnsupportedError(`type: unrecognized option: ${first}`);
+  let code = 0;
+  for (const name of args.slice(hasOption ? 1 : 0)) {
+    const path = yield* meaningOf(shell, name);
+    const kind = state.functions.has(name) ? 'a function' : 'a shell builtin';
+    if (path === null) code = state.isBash ? 1 : notFoundCode;
+    else yield* streams.stdout.write(hasOption ? `${path}\n` : `${name} is ${path.includes('/') ? path : kind}\n`);
+  }
+  return code;
+}
+
+/** Returns the path of a program, the name of a function or of a command of the shell, or null. */
+function* meaningOf(shell: Shell, name: string): Task<string | null> {
+  const { state, machine } = shell;
+  if (builtInCommand(name, state) !== undefined || state.functions.has(name)) return name;
+  const context = { machine, files: state.files, report: (error: Error) => report(shell, error) };
+  return (yield* pathOfCommand(context, name, state.get('PATH'))) ?? (interpreterAt(state, name) && name);
 }
 
 /** The mask and the limits are always the defaults. A script that changes them goes on. */

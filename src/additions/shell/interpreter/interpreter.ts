@@ -319,7 +319,7 @@ export class Interpreter implements CompoundShell {
   *runFirst(argv: readonly string[]): Task<number> {
     const [name = ''] = argv;
     const found = interpreterAt(this.state, name);
-    const isOwn = findCommand(this.machine, name, this.state.files) === undefined;
+    const isOwn = findCommand(this.machine, name, this.state.files, this.state.get('PATH')) === undefined;
     if (!isOwn || found?.type !== 'unexecutable' || found.error !== 'ENOEXEC') return yield* this.runAlone(argv);
     return yield* this.#failed(new Error(found.message), 1, name);
   }

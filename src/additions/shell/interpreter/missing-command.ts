@@ -18,7 +18,7 @@ export function withoutTool(
 ): { readonly words: readonly string[] } | { readonly error: Error; readonly code: number } {
   const found = interpreterAt(state, name);
   if (found?.type === 'unexecutable') {
-    if (found.error === 'ENOEXEC') return { words: ['sh'] };
+    if (found.error === 'ENOEXEC') return { words: ['/bin/sh'] };
     const message = found.error === 'EACCES' ? 'Permission denied' : found.message;
     return { error: new Error(`${name}: ${message}`), code: found.error === 'EACCES' ? forbiddenCode : notFoundCode };
   }
@@ -29,5 +29,10 @@ export function withoutTool(
   if (machine.programs === undefined || (!isOwn && (ofBash.test(name) || impossible.test(name))))
     return { error: new Error(`${name}: not found`), code };
   if (isOwn) return { error: new UnsupportedError(`${name} is a command of the real shell`), code };
-  return { error: new UnsupportedError(machine.programs.missing(name, state.files), { hasRemedy: true }), code };
+  return {
+    error: new UnsupportedError(machine.programs.missing(name, state.files, state.get('PATH') ?? ''), {
+      hasRemedy: true,
+    }),
+    code,
+  };
 }

@@ -48,10 +48,18 @@ export interface Programs {
   readonly init: Pick<Process, 'signal'> | undefined;
   /** Finds a program of the image, which takes precedence over a tool. Returns null if the image lacks that tool. */
   find(name: string, files: Files, path: string): Tool | null | undefined;
+  /** Returns the path of a program, with an obstacle if that is in doubt. Undefined leaves the answer to the shell. */
+  locate(
+    name: string,
+    files: Files,
+    path: string,
+  ): { readonly path: string; readonly doubt?: string } | null | undefined;
+  /** Returns whether a file has an execute bit in the image. Undefined leaves the answer to `files`. */
+  isExecutable(path: string, files: Files): boolean | undefined;
   /** In a dry run, what is not supported counts as successful, so that a script gets to all its commands. */
   readonly isDryRun: boolean;
   /** Says that a command is not known, and what to do. */
-  missing(name: string, files: Files): string;
+  missing(name: string, files: Files, path: string): string;
   /** Returns whether a RUN of the Dockerfile removes the carriage returns from a file. */
   isConverted(path: string, files: Files): boolean;
 }

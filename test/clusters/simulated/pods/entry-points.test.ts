@@ -27,6 +27,10 @@ test.each([
   ['getopts a name || exit 1', 'getopts is a command of the real shell'],
   ['sort --bogus made || exit 1', 'sort: unrecognized option: --bogus'],
   ['npm start --mode fast || exit 1', 'npm: the option --mode is not supported: write it as'],
+  ['npm -v || exit 1', 'npm: the option -v is not supported: do without it'],
+  ['npm start --ws=true || exit 1', 'npm: the option --ws is not supported'],
+  ['uname -p || exit 1', 'uname: unrecognized option: -p'],
+  ['gosu node false || exit 1', 'gosu: the base image has no "gosu"'],
   ['python3 job.py || exit 1', '"python3" is no bin of the project'],
 ])('a crash after %j is unknown, and names the line', async (line, message) => {
   const { outcome, text } = await verdictWith(line);
@@ -46,6 +50,12 @@ test('a crash on the syntax of bash is a violation', async () => {
 
 const serves = '#!/bin/sh\nset -e\necho started\n';
 const ofWindows = serves.replaceAll('\n', '\r\n');
+const startedBy = (init: string): string => `ENTRYPOINT ["${init}", "--", "echo", "started"]`;
+const withTool = {
+  'package.json': '{ "dependencies": { "@shop/cli": "2" } }',
+  'node_modules/@shop/cli/package.json': '{ "name": "@shop/cli", "bin": { "tool": "cli.js" } }',
+  'node_modules/@shop/cli/cli.js': "#!/usr/bin/env node\nconsole.log('started');",
+};
 const runsEntry = 'ENTRYPOINT ["./entry.sh"]';
 
 test('an image starts only if its Dockerfile gives it what it needs', async () => {
@@ -61,11 +71,29 @@ test('an image starts only if its Dockerfile gives it what it needs', async () =
     ['node:24', 'CMD ["pnpm", "start"]', '', /has no "pnpm"/],
     ['node:24', 'CMD set -o pipefail; echo started', '', /Illegal option -o pipefail \(sh is dash/],
     ['node:24-trixie', 'CMD set -o pipefail; echo started', '', /^started/],
+    ['node:24', 'RUN ln -sf /bin/bash /bin/sh\nCMD set -o pipefail; echo started', '', /^started/],
+    ['node:24', 'ENTRYPOINT ["./docker-entrypoint.sh", "true"]', '', /is no file of the container/],
+    ['node:24', 'ENTRYPOINT ["/opt/node", "-v"]', '', /has no \/opt\/node: write \/usr\/local\/bin\/node/],
+    ['node:24', `RUN apt-get install tini\n${startedBy('/sbin/tini')}`, '', /write \/usr\/bin\/tini/],
+    ['node:24-alpine', `RUN apk add tini=0.19.0-r3\n${startedBy('/sbin/tini')}`, '', /^started/],
+    ['node:24', `ADD https://example.com/tini /tini\n${startedBy('/tini')}`, '', /^started/],
+    ['node:24', `RUN ./prepare\n${startedBy('tini')}`, '', /only if a step .*\nstarted/],
+    ['cgr.dev/chainguard/node', startedBy('dumb-init'), '', /^started/],
+    ['node:24', `RUN chmod +x entry.sh\n${runsEntry}`, serves.replace('sh', 'ash'), /has no "ash"/],
+    ['alpine:3.22', 'RUN apk add nodejs\nCMD node -v; npm start', '', /^v\d.*\n.*has no "npm"/],
+    ['node:24', 'CMD PATH=/app/bin; echo started; node -v', '', /^started\n.*"node" is not in PATH/],
+    ['node:24', 'CMD npx cross-env A=1 true', '', /add its package to dependencies/],
+    ['node:24', 'RUN npx tool generate\nCMD tool', '', /"tool" is not in the PATH/],
+    ['node:24', 'RUN npm install -g @shop/cli@2\nCMD tool', '', /^started/],
+    ['node:24', 'CMD chmod 600 server.js; ./entry.sh', serves, /no execute bit/],
+    ['node:24', 'CMD chmod +x entry.sh && [ -x entry.sh ] && ./entry.sh', serves, /^started/],
+    ['node:24', 'CMD timeout -k 1 1 node server.js; echo $?', '', /^124/m],
+    ['node:24', `CMD timeout -k 1 1 sh -c 'trap "" TERM; sleep 9'; echo $?`, '', /^137/],
   ];
   const images = Object.fromEntries(
     cases.map(([base, instructions, script], index) => [
       `case-${index}`,
-      project(base, instructions, { 'entry.sh': script }),
+      project(base, instructions, { 'entry.sh': script, ...withTool }),
     ]),
   );
   for (const folder of Object.values(images)) chmodSync(join(folder, 'entry.sh'), 0o644);

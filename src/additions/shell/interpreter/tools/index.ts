@@ -5,7 +5,7 @@
 import type { Files } from '../files.ts';
 import { sh } from '../sh.ts';
 import type { Task } from '../tasks.ts';
-import type { Machine, Tool, ToolCall } from '../tool.ts';
+import { type Machine, type Tool, type ToolCall, UnsupportedError } from '../tool.ts';
 import { awk } from './awk/awk.ts';
 import { byteTools } from './bytes.ts';
 import { copyingTools } from './copying.ts';
@@ -66,11 +66,25 @@ export function findCommand(machine: Machine, name: string, files: Files, folder
   return own === null ? undefined : (own ?? findTool(machine, name));
 }
 
-function* which({ args, stdout, machine, files, env }: ToolCall): Task<number> {
+/** Returns the path that `which` and `command -v` print, or null. */
+export function* pathOfCommand(
+  { machine, files, report }: Pick<ToolCall, 'machine' | 'files' | 'report'>,
+  name: string,
+  folders = '',
+): Task<string | null> {
+  const found = machine.programs?.locate(name, files, folders);
+  if (found?.doubt !== undefined) yield* report(new UnsupportedError(found.doubt, { hasRemedy: true }));
+  if (found !== undefined) return found?.path ?? null;
+  if (findCommand(machine, name, files, folders) === undefined) return null;
+  return name.includes('/') ? name : `/bin/${name}`;
+}
+
+function* which(call: ToolCall): Task<number> {
   let code = 0;
-  for (const name of args) {
-    if (findCommand(machine, name, files, env['PATH']) === undefined) code = 1;
-    else yield* stdout.write(`/bin/${name}\n`);
+  for (const name of call.args) {
+    const found = yield* pathOfCommand(call, name, call.env['PATH']);
+    if (found === null) code = 1;
+    else yield* call.stdout.write(`${found}\n`);
   }
   return code;
 }

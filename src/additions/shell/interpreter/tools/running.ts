@@ -103,10 +103,14 @@ function* time(call: ToolCall): Task<number> {
 }
 
 /** Runs the command after the options. Priorities, sessions and hang-ups do not exist here. */
-const passOn: Tool = (call) => {
-  const start = call.args.findIndex((arg, at) => !arg.startsWith('-') && !/^-n$/.test(call.args[at - 1] ?? ''));
-  return call.run(start < 0 ? ['true'] : call.args.slice(start), call, {}, call);
-};
+function passOn(known: string): Tool {
+  const table = optionTable(known);
+  return (call) => {
+    const [first = '', ...rest] = call.args;
+    const { operands } = readOptions(/^-\d+$/.test(first) ? [`-n${first.slice(1)}`, ...rest] : call.args, table, true);
+    return call.run(operands.length === 0 ? ['true'] : operands, call, {}, call);
+  };
+}
 
 const usageOptions = optionTable('a,all s,summarize h,human-readable k m c,total d,max-depth= b,bytes x');
 
@@ -151,10 +155,10 @@ export const runningTools: Readonly<Record<string, Tool>> = {
   killall: pkill,
   watch,
   time,
-  nohup: passOn,
-  nice: passOn,
-  ionice: passOn,
-  setsid: passOn,
+  nohup: passOn(''),
+  nice: passOn('n,adjustment='),
+  ionice: passOn('c,class= n,classdata= t,ignore'),
+  setsid: passOn('w,wait'),
   du,
   arch: said('x86_64\n'),
   clear: said('\u001b[H\u001b[J'),

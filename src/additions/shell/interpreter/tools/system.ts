@@ -159,12 +159,18 @@ function* timeout(call: ToolCall): Task<number> {
   // 0 means no limit.
   const endMs = limitMs === 0 ? Number.POSITIVE_INFINITY : tasks.nowMs + limitMs;
   const child = tasks.fork();
-  const job = tasks.start(call.run(command, call, {}, { ownProcess: child }));
+  const job = tasks.start(child.run(call.run(command, call, {}, { ownProcess: child })));
   try {
     while (!job.isOver && tasks.nowMs < endMs) yield { isOver: () => job.isOver, atMs: endMs };
     const signal = signalNamed(options.value('s') ?? '') ?? 'SIGTERM';
-    if (!job.isOver) child.signal(signal);
-    return job.result() ?? (options.has('p') ? exitCodeAfter(signal) : timedOutCode);
+    if (job.isOver) return job.result() ?? 0;
+    child.signal(signal);
+    const killAtMs = tasks.nowMs + durationMs(options.value('k') ?? '0');
+    while (!job.isOver && tasks.nowMs < killAtMs) yield { isOver: () => job.isOver, atMs: killAtMs };
+    if (job.isOver || !options.has('k'))
+      return options.has('p') ? ((job.isOver ? job.result() : undefined) ?? exitCodeAfter(signal)) : timedOutCode;
+    child.signal('SIGKILL');
+    return exitCodeAfter('SIGKILL');
   } finally {
     job.cancel();
   }
@@ -250,6 +256,15 @@ function* nl(call: ToolCall): Task<number> {
   return 0;
 }
 
+const unameOptions = optionTable('a,all s,kernel-name n,nodename r,kernel-release m,machine');
+
+function uname({ machine, args }: ToolCall): string {
+  const options = readOptions(args, unameOptions);
+  const fields = Object.entries({ s: 'Linux', n: machine.hostname, r: machine.release, m: 'x86_64' });
+  const asked = fields.filter(([letter]) => options.has('a', letter)).map(([, value]) => value);
+  return asked.length === 0 ? 'Linux' : asked.join(' ');
+}
+
 export const systemTools: Readonly<Record<string, Tool>> = {
   sleep,
   date,
@@ -264,14 +279,6 @@ export const systemTools: Readonly<Record<string, Tool>> = {
   false: () => ended(1),
   hostname: line(({ machine, args }) => (args[0] === '-i' ? machine.address : machine.hostname)),
   pwd: line(({ files }) => files.folder),
-  uname: line(({ machine, args }) =>
-    args[0] === '-a'
-      ? `Linux ${machine.hostname} ${machine.release}`
-      : args[0] === '-n'
-        ? machine.hostname
-        : args[0] === '-m'
-          ? 'x86_64'
-          : 'Linux',
-  ),
+  uname: line(uname),
   nproc: line(() => '1'),
 };

@@ -123,7 +123,7 @@ class Judge {
       case '-s':
         return stats !== undefined && (stats.type === 'folder' || stats.size > 0);
       case '-x':
-        return stats !== undefined && (stats.mode & 0o111) !== 0;
+        return this.#call.machine.programs?.isExecutable(value, files) ?? ((stats?.mode ?? 0) & 0o111) !== 0;
       case '-e':
       case '-a':
       case '-r':

@@ -4,7 +4,7 @@ import { formatted, type Printable } from '../format.ts';
 import { countOf, optionTable, readOptions, withCount } from '../options.ts';
 import { type Reader, readAll, readLine, TextSource } from '../streams.ts';
 import type { Task } from '../tasks.ts';
-import { eachInput, openWriter, type Tool, type ToolCall } from '../tool.ts';
+import { eachInput, openWriter, type Tool, type ToolCall, UnsupportedError } from '../tool.ts';
 import { tail, titles } from './tail.ts';
 
 const catOptions = optionTable(
@@ -85,8 +85,14 @@ export function unescaped(text: string): string {
   );
 }
 
-function* printf({ args, stdout }: ToolCall): Task<number> {
-  const [format = '', ...values] = args;
+function* printf({ args, stdout, stderr, dialect }: ToolCall): Task<number> {
+  const [first = ''] = args;
+  if (dialect === 'bash' && first.startsWith('-v')) throw new UnsupportedError('unrecognized option: -v');
+  if (dialect !== 'busybox' && /^-(?!-?$)/.test(first)) {
+    yield* stderr.write(`printf: Illegal option ${first.slice(0, 2)}\n`);
+    return 2;
+  }
+  const [format = '', ...values] = args.slice(first === '--' ? 1 : 0);
   const text = unescaped(format);
   const take = (): Printable => {
     const value = values.shift() ?? '';
