@@ -3,8 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Outcome } from './entry-point.ts';
 
-export type Difference = { readonly title: RegExp } & /** What the pod must say. */
-(
+export type Difference = { readonly title: RegExp } /** What the pod must say. */ & (
   | { readonly message: RegExp }
   /** A silent difference states what the pod does. */
   | { readonly isExpected: (inPod: Outcome, real: Outcome) => boolean }

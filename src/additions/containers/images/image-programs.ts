@@ -52,7 +52,7 @@ export function programsOf(image: DockerfileImage): ImagePrograms | null {
   ];
   // Node.js that comes from an archive or another image can be in any folder.
   const hasNode = files.some((path) => baseName(path) === 'node');
-  const isCopied = steps.some((step) => step.type === 'copy' && copiedBy(step).some((path) => /\/node$/.test(path)));
+  const isCopied = steps.some((step) => step.type === 'copy' && copiedBy(step).some((path) => path.endsWith('/node')));
   return {
     files: [...new Set([...files, ...anywhere(hasNode && !isCopied ? [] : ofNode)])],
     toolFolders: /distroless|busybox|^scratch$/.test(base.image) ? [...merged, '/busybox'] : merged,

@@ -24,7 +24,8 @@ export function manifestVariables(manager: Manager, manifest: PackageManifest): 
 
 /** Returns the variables `npm_config_*` for `exported`, and those that `settings` stand for. */
 export function settingVariables(manager: Manager, settings: Settings, exported: Settings): Variables {
-  const isPassed = (name: string): boolean => !/^(?:if-present|only|prefix|production|silent)$/.test(name);
+  const isPassed = (name: string): boolean =>
+    name === 'production' ? manager !== 'npm' : !/^(?:if-present|only|prefix|silent)$/.test(name);
   const entries = [...exported]
     .filter(([name]) => isPassed(name))
     .map(([name, value]): Entry => [`npm_config_${name.replaceAll('-', '_')}`, value === 'false' ? '' : value]);
