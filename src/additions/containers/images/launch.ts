@@ -24,6 +24,9 @@ export type Launch =
   | { readonly type: 'command'; readonly argv: readonly string[] }
   | Refusal;
 
+/** The default PATH of a container, if neither its image nor its pod sets one. */
+export const imagePath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+
 const modulePath = /\.[cm]?js$/;
 const nodeNames = new Set(['node', 'nodejs']);
 /** The entry point of the official Node.js images. It only runs its arguments. */

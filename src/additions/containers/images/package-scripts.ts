@@ -6,7 +6,7 @@ import { joinPath } from '../../shell/interpreter/paths.ts';
 import { readAll } from '../../shell/interpreter/streams.ts';
 import type { Task } from '../../shell/interpreter/tasks.ts';
 import { openReader, type ToolCall } from '../../shell/interpreter/tool.ts';
-import { imagePath } from '../programs/environment.ts';
+import { imagePath } from './launch.ts';
 import type { Variables } from './node-options.ts';
 import {
   type Manager,

@@ -9,8 +9,7 @@ import { serverClients } from '../../../kubernetes/ports/server-catalog.ts';
 import { folderName, joinPath } from '../../shell/interpreter/paths.ts';
 import { type ExecFailure, interpreterOf } from '../../shell/interpreter/script-file.ts';
 import { findTool } from '../../shell/interpreter/tools/index.ts';
-import { imagePath } from '../programs/environment.ts';
-import { baseName, isNode, type LaunchRequest } from './launch.ts';
+import { baseName, imagePath, isNode, type LaunchRequest } from './launch.ts';
 import { type Refusal, refused, splitNodeArguments } from './node-options.ts';
 
 export interface PackageManifest {

@@ -6,9 +6,9 @@
 import type { MachineVariables } from '../../../kubernetes/ports/container-thread.ts';
 import type { ProgramSpec } from '../../../kubernetes/ports/programs-port.ts';
 import { serverVariables } from '../../../kubernetes/ports/server-catalog.ts';
+import { imagePath } from '../images/launch.ts';
 
-/** The default PATH of a container, if neither its image nor its pod sets one. */
-export const imagePath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+export { imagePath };
 
 export function machineVariables(): MachineVariables {
   const others = ['HOME', 'XDG_CACHE_HOME', ...serverVariables].map((name) => [name, process.env[name] ?? '']);
