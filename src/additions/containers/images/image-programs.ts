@@ -8,7 +8,7 @@ import type { CopyStep, RunStep } from './build-plan.ts';
 import { type DockerfileImage, hasUnknownParts } from './dockerfile-image.ts';
 import { namesIn } from './omitted-files.ts';
 import { launcherNames, officialEntryPointPath } from './project-launch.ts';
-import { commandsOf } from './run-commands.ts';
+import { commandsOfRun } from './run-commands.ts';
 
 type Words = readonly string[];
 
@@ -74,9 +74,9 @@ export function dialectOf({ steps, dialect }: DockerfileImage): DockerfileImage[
 }
 
 /** A word that depends on the build, such as `pnpm@$(cat version)`, can be any name of its step. */
-function commandsIn({ argv, script, env }: RunStep): readonly Words[] {
-  const given = script === null ? argv : ['sh', '-c', script.text];
-  return commandsOf(given, new Map(env.map(({ name, value }) => [name, value]))).map(({ words }) => {
+function commandsIn(step: RunStep): readonly Words[] {
+  const given = step.script === null ? step.argv : [step.script.text];
+  return commandsOfRun(step).map(({ words }) => {
     const [first, ...args] = words[0] === 'sudo' ? words.slice(1) : words;
     return [baseName(first ?? ''), ...args.flatMap((word) => word ?? namesIn(given))];
   });
