@@ -51,7 +51,10 @@ export interface ClusterView {
   actorPaths(thread?: string): readonly string[];
   /** The threads, disks and messages of the simulation. Null on real threads. */
   readonly universe: Universe | null;
-  /** Passes the real I/O of simulated actors to `listener`. Returns a function that unsubscribes. */
+  /**
+   * Passes the real I/O of simulated actors, and the obstacles of containers, to `listener`. Returns a function that
+   * unsubscribes.
+   */
   takeLeaks(listener: (leak: Leak) => void): () => void;
   /** The timeouts that pods, actors and clients have set. Null on real threads. */
   readonly timeouts: TimeoutLog | null;
@@ -142,7 +145,11 @@ export function viewCluster(running: RunningCluster): ClusterView {
         .flatMap(({ actors }) => actors.map(({ path }) => path)),
     universe: fabric instanceof SimulatedFabric ? fabric.universe : null,
     serverVersions: () => ({ ...(fabric instanceof SimulatedFabric && fabric.userCode.pods?.servers.versions) }),
-    takeLeaks: (listener) => (fabric instanceof SimulatedFabric ? fabric.userCode.takeLeaks(listener) : () => {}),
+    takeLeaks(listener) {
+      if (fabric instanceof SimulatedFabric) return fabric.userCode.takeLeaks(listener);
+      const listening = reports.obstacles$.subscribe(listener);
+      return () => listening.unsubscribe();
+    },
     timeouts: fabric instanceof SimulatedFabric ? fabric.userCode.timeouts : null,
     identity,
     folder: parts.folder.path,

@@ -3,11 +3,13 @@
 import { Observable, Subject, type Subscription, share } from 'rxjs';
 import type { WallMs } from '../../base/brand.ts';
 import { type ContainerEnd, containerEndMessage } from '../../kubernetes/protocol/container-end.ts';
+import { containerObstacleMessage, obstacleLeak } from '../../kubernetes/protocol/container-obstacle.ts';
 import { type ProbeChange, probeChangeMessage } from '../../kubernetes/protocol/probe-change.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { ActorFault } from '../../runtime/host/host-world.ts';
 import { type ReachedMark } from '../../runtime/host/host-world.ts';
 import type { ThreadEvent } from '../../runtime/host/thread-event.ts';
+import type { Leak } from '../../runtime/ports/actor-scopes.ts';
 import { type HoldReport, holdMessage } from '../../store/coordination/hold-report.ts';
 import type { ClusterEvent, LogEntry, ObservedMessage } from '../events.ts';
 import { Holds } from './holds.ts';
@@ -19,6 +21,7 @@ export class Reports {
   readonly #logs$ = new Subject<LogEntry>();
   readonly #containerEnds$ = new Subject<ContainerEnd>();
   readonly #probeChanges$ = new Subject<ProbeChange>();
+  readonly #obstacles$ = new Subject<Leak>();
   readonly #marks$ = new Subject<ReachedMark>();
   readonly #messages$ = new Subject<ObservedMessage>();
 
@@ -41,6 +44,11 @@ export class Reports {
 
   get probeChanges$(): Observable<ProbeChange> {
     return this.#probeChanges$.asObservable();
+  }
+
+  /** Only on threads. A simulation reports its obstacles with its other leaks. */
+  get obstacles$(): Observable<Leak> {
+    return this.#obstacles$.asObservable();
   }
 
   get marks$(): Observable<ReachedMark> {
@@ -85,6 +93,8 @@ export class Reports {
           this.#containerEnds$.next(event.entry.fields as ContainerEnd);
         else if (event.entry.message === probeChangeMessage && event.entry.actor.endsWith('/kubelet'))
           this.#probeChanges$.next(event.entry.fields as ProbeChange);
+        else if (event.entry.message === containerObstacleMessage && event.entry.actor.endsWith('/runtime'))
+          this.#obstacles$.next(obstacleLeak(String(event.entry.fields['text'])));
         else if (event.entry.message === holdMessage)
           this.holds.note({ holder: event.entry.actor, ...(event.entry.fields as HoldReport) });
         else this.#logs$.next(event.entry);
@@ -109,7 +119,7 @@ export class Reports {
   }
 
   complete(): void {
-    const ofContainers = [this.#containerEnds$, this.#probeChanges$];
+    const ofContainers = [this.#containerEnds$, this.#probeChanges$, this.#obstacles$];
     for (const subject of [this.#events$, this.#logs$, ...ofContainers, this.#marks$, this.#messages$])
       subject.complete();
   }

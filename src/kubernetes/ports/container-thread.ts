@@ -278,6 +278,7 @@ export type FromContainer =
   | { readonly type: 'thread'; readonly isRunning: boolean }
   | { readonly type: 'output'; readonly stream: 'stdout' | 'stderr'; readonly bytes: Uint8Array }
   | { readonly type: 'threw'; readonly error: Uncaught }
+  | { readonly type: 'obstacle'; readonly text: string }
   | { readonly type: 'inputTaken'; readonly id: number }
   | { readonly type: 'wantMemory'; readonly id: number; readonly key: string; readonly bytes: number }
   /**

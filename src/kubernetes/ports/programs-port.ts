@@ -331,6 +331,8 @@ export type ProgramsEvent =
       readonly bytes: Uint8Array;
     }
   | { readonly type: 'threw'; readonly program: number; readonly error: Uncaught }
+  /** The built-in shell has met something that it does not model. */
+  | { readonly type: 'obstacle'; readonly program: number; readonly text: string }
   /** The last event of a program. `message` is the content of the file at `messagePath`. */
   | {
       readonly type: 'exited';

@@ -69,3 +69,30 @@ test('the verdict lists the obstacles, and warns of a Dockerfile', async () => {
   });
   expect(verdict.text).toContain('has no image "unmapped"');
 });
+
+test.each([
+  ['getopts a name || exit 1', [], 'unknown'],
+  ['ulimit -n 4096', [], 'unknown'],
+  ['ulimit -n 4096', ['entry.sh:4'], 'ok'],
+])('the obstacle %j in a script, with accept %j, gives the outcome %s', async (line, accept, outcome) => {
+  // The line depends on a file that the script makes, so the dry run does not reach it.
+  const script = `node server.js &\nsleep 1\nif touch made && [ -f made ]; then\n${line}\nfi\nwait\n`;
+  const Dockerfile = 'FROM node:24\nWORKDIR /app\nCOPY . .\nCMD ["sh", "entry.sh"]';
+  const images = {
+    web: temporaryProject({ 'package.json': '{}', 'server.js': server(), 'entry.sh': script, Dockerfile }),
+  };
+  const setup = (cluster: Cluster) => deploy(cluster, 'web');
+  const check = (cluster: Cluster) => cluster.api.get('pod/web');
+  const verdict = await stress({
+    ...options,
+    images,
+    accept: [...accept, 'a newer Node.js than 24'],
+    seconds: 4,
+    setup,
+    check,
+  });
+  expect([verdict.outcome, verdict.text.includes('entry.sh, line 4') || accept.length > 0], verdict.text).toEqual([
+    outcome,
+    true,
+  ]);
+});

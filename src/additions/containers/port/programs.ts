@@ -295,6 +295,7 @@ class Programs {
       },
       output: (stream, bytes) => this.#report({ type: 'output', program, stream, bytes }),
       threw: (error) => this.#report({ type: 'threw', program, error }),
+      metObstacle: (text) => this.#report({ type: 'obstacle', program, text }),
       exited: (exitCode, isOutOfMemory) => {
         this.#running.delete(program);
         this.#faults.remove(program);

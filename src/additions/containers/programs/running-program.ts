@@ -14,6 +14,8 @@ export interface ProgramListener {
   output(stream: 'stdout' | 'stderr', bytes: Uint8Array): void;
   /** Only for programs whose uncaught exceptions the runtime sees. */
   threw?(error: Uncaught): void;
+  /** Only for the built-in shell. */
+  metObstacle?(text: string): void;
   exited(exitCode: number, isOutOfMemory: boolean): void;
 }
 

@@ -8,6 +8,7 @@
 import { unreachable } from '../../../base/assert.ts';
 import type { WallMs } from '../../../base/brand.ts';
 import type { ProgramsEvent, ProgramType } from '../../../kubernetes/ports/programs-port.ts';
+import { containerObstacleMessage } from '../../../kubernetes/protocol/container-obstacle.ts';
 import type {
   RuntimeContainer,
   RuntimeImage,
@@ -341,6 +342,10 @@ export class ProgramRuntime implements RealRuntime {
         return this.#push(this.#execs.output(event));
       case 'threw':
         return this.#containers.threw(event);
+      case 'obstacle':
+        return this.#push([
+          { type: 'log', level: 'debug', message: containerObstacleMessage, fields: { text: event.text } },
+        ]);
       case 'exited':
         return this.#containers.exited(event) ? undefined : this.#push(this.#execs.exited(event));
       default:

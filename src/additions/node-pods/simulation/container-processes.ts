@@ -13,6 +13,7 @@ import {
   serverOfTool,
   variablesOfImage,
 } from '../../../kubernetes/ports/server-catalog.ts';
+import { obstacleLeak } from '../../../kubernetes/protocol/container-obstacle.ts';
 import { unscoped } from '../../../platform/nodejs/scopes/scope.ts';
 import type { SystemCalls } from '../../../runtime/sim/disk/system-calls.ts';
 import { baseName } from '../../containers/images/launch.ts';
@@ -196,12 +197,10 @@ export class ContainerProcesses {
     return { start: ownStart(args, env, workingDirectory), ownProgram, startsAtOnce: true };
   }
 
-  /** The container often ends right after this. A test accepts an obstacle in a script by its file and line. */
+  /** The container often ends right after this. */
   #reportObstacle(text: string): void {
     const { simulation } = this.#options.world;
-    const [, file, line] = /^(\S+), line (\d+): /.exec(text) ?? [];
-    const name = file === undefined ? text : `${file}:${line}`;
-    simulation.defer(() => unscoped(() => simulation.onLeak({ type: 'obstacle', name, caller: name, text })));
+    simulation.defer(() => unscoped(() => simulation.onLeak(obstacleLeak(text))));
   }
 
   /** Carries out a call of the shell in the next event, after its blocking calls. */

@@ -264,6 +264,8 @@ export class WorkerProgram implements ForegroundProgram {
         return this.#gather(message.stream, message.bytes);
       case 'threw':
         return this.#options.listener.threw?.(message.error);
+      case 'obstacle':
+        return this.#options.listener.metObstacle?.(message.text);
       case 'process':
         return this.#options.listener.onProcess?.(message.message);
       case 'inputTaken':

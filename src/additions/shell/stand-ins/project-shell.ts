@@ -39,8 +39,7 @@ export function projectShell(startup: ContainerStartup, own: ShellStartup, port:
       init: undefined,
       viewAt: (folder) => viewOf(project, folder, (path) => readIfFile(onMachine(path))),
       serverCommands: [],
-      // Nothing to report here, because the shell has already written the error to the container's log.
-      unsupported() {},
+      unsupported: (text) => port.postMessage({ type: 'obstacle', text } satisfies FromContainer),
       start(request, events) {
         const { pid } = request;
         children.set(pid, events);

@@ -28,10 +28,16 @@ test.each([
   [choice, 'node main.js', "require('tool');", /line 4: the program uses the package tool,/],
   [choice, 'node -r tool main.js', '', /line 4: the program uses the package tool,/],
   [choice, 'npx tool', '', /line 4: the program uses the package tool,/],
-  ['RUN make', 'node main.js', "import('web');", /line 4: the program uses the package web,/],
   ['RUN npm ci --omit=dev\nRUN npm i -g tool', 'node main.js', "require('tool');", /line 5: .* installs tool globally/],
 ])('after %j, %j with %j is in doubt', (install, command, routes, reason) => {
   expect(doubtsOf(install, command, routes)).toEqual([expect.stringMatching(reason)]);
+});
+
+test('an unknown command may have changed the program, and may have installed its packages', () => {
+  const reasons = [/line 4: RUN is not executed/, /line 4: the program uses the package web,/];
+  expect(doubtsOf('RUN make', 'node main.js', "import('web');")).toEqual(
+    reasons.map((each) => expect.stringMatching(each)),
+  );
 });
 
 test.each([
