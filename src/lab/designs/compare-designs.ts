@@ -42,7 +42,10 @@ export async function compareDesigns(
   const placed = Object.entries(designs).map(([name, design]) => designTaskOf(name, design, options));
   // Turns take minutes, which ten clients in each region would make hours of work. But each master needs a client.
   const inEach = options.faults !== undefined && hasTurns(options.faults) ? Math.max(...placed.map(mostInRegion)) : 10;
-  const designTasks = placed.map((task) => ({ ...task, clients: clientsIn(task.regions, options.clients, inEach) }));
+  const designTasks = placed.map((task) => ({
+    ...task,
+    clients: regionsOfClients(task.regions, options.clients, inEach),
+  }));
   const [first] = designTasks;
   if (first === undefined)
     throw new ClusterOptionsError("there must be at least one design, such as { '3 masters': { masters: 3 } }");
@@ -112,7 +115,7 @@ function mostInRegion({ cluster, regions }: PlacedDesign): number {
 }
 
 /** Returns the region of each client. */
-function clientsIn(regions: Regions, given: DesignOptions['clients'], inEach: number): readonly string[] {
+function regionsOfClients(regions: Regions, given: DesignOptions['clients'], inEach: number): readonly string[] {
   const named = regionNames(regions);
   const known = named.length === 0 ? [onlyRegion] : named;
   const counts = given === undefined ? known.map((region) => [region, inEach] as const) : Object.entries(given);

@@ -2,7 +2,7 @@
 
 import {
   type Column,
-  csvQuoted,
+  csvCell,
   csvText,
   paragraphText,
   profileNote,
@@ -84,7 +84,6 @@ export class FailoverReport implements LabReport {
   toCsv(): string {
     const head = ['setup', 'fault', 'round', ...failoverPhaseNames.map((name) => `${name}_ms`)];
     const lines = this.rounds.map(({ setup, fault, round, moved, phases, traffic, writes }) => {
-      const name = /[",\r\n]/.test(setup) ? csvQuoted(setup) : setup;
       const { profile } = this.setups.find((each) => each.name === setup) ?? {};
       const rest = [
         traffic.sent,
@@ -95,7 +94,7 @@ export class FailoverReport implements LabReport {
         writes?.sent,
         writes?.failed,
       ];
-      return [name, fault, round, ...failoverPhaseNames.map((phase) => phases[phase]), ...rest];
+      return [csvCell(setup), fault, round, ...failoverPhaseNames.map((phase) => phases[phase]), ...rest];
     });
     const ofService = ['requests', 'requests_failed', 'longest_gap_ms'];
     return csvText([[...head, ...ofService, 'moved', 'profile', 'api_writes', 'api_writes_failed'], ...lines]);

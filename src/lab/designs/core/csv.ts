@@ -1,5 +1,5 @@
 /** Writes the runs of `compare` as CSV, with a line for each design and seed. */
-import { csvQuoted, csvText } from '../../reports/core/format.ts';
+import { csvCell, csvQuoted, csvText } from '../../reports/core/format.ts';
 import { type DesignRow, type PhaseRow, rowOf } from './figures.ts';
 import { phases } from './phases.ts';
 import type { DesignRun } from './run.ts';
@@ -34,7 +34,7 @@ export function designsCsv(runs: readonly DesignRun[]): string {
     const row = rowOf(run.design, [run]);
     return columns.map(([, cellOf]) => cellOf(row, run));
   });
-  return csvText([columns.map(([title]) => (/[",\r\n]/.test(title) ? csvQuoted(title) : title)), ...lines]);
+  return csvText([columns.map(([title]) => csvCell(title)), ...lines]);
 }
 
 function regionColumns(region: string): readonly CsvColumn[] {

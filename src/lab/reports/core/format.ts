@@ -53,6 +53,11 @@ export function csvQuoted(text: string): string {
   return `"${text.replaceAll('"', '""')}"`;
 }
 
+/** Quotes a text only if CSV needs that. */
+export function csvCell(text: string): string {
+  return /[",\r\n]/.test(text) ? csvQuoted(text) : text;
+}
+
 /** Returns `850 ms` or `2.4 s`. */
 export function durationText(durationMs: number): string {
   if (durationMs >= 1_000) return `${Number((durationMs / 1_000).toPrecision(3))} s`;
