@@ -273,7 +273,7 @@ export const fixedEntryPoints: readonly EntryPoint[] = [
     return judged(
       shell,
       shell,
-      [...starts, words('npm start')].map((start) => ending(start, endings[2])),
+      [...starts, words('npm start')].flatMap((start) => endings.slice(2, 4).map((end) => ending(start, end))),
     );
   }),
   ...executions,

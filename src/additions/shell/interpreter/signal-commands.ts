@@ -5,14 +5,19 @@ import type { Background } from './shell-state.ts';
 import { breath, type Task } from './tasks.ts';
 import { type Shell, UnsupportedError } from './tool.ts';
 
-/** Without a trap, a shell that runs programs reacts to SIGINT only after its current command. */
+/**
+ * Without a trap, a shell that runs programs reacts to SIGINT only after its current command. Bash and BusyBox ignore
+ * SIGQUIT.
+ */
 export function handlerOf({
   state,
   machine,
 }: Pick<Shell, 'state' | 'machine'>): (signal: string) => SignalEffect | null {
   return (signal) => {
     const trap = state.traps.get(signal);
-    const isDeferred = trap === undefined && signal === 'SIGINT' && machine.programs !== undefined && !machine.tty;
+    const isUsual = trap === undefined && machine.programs !== undefined && !machine.tty;
+    if (isUsual && signal === 'SIGQUIT' && !state.isDash) return 'ignoredByShell';
+    const isDeferred = isUsual && signal === 'SIGINT';
     const isIgnored = isDeferred && state.isBash && state.ownProcess.isInit;
     if (trap || (isDeferred && !isIgnored)) state.pendingSignals.add(signal);
     return isDeferred ? 'ignoredByShell' : trap === undefined ? null : 'handled';
