@@ -19,8 +19,8 @@ type Rows<Value> = readonly (readonly [image: RegExp, value: Value])[];
 
 const known =
   /(?:^|\/)(?:node|alpine|debian|ubuntu|busybox|centos|fedora|amazonlinux|(?:rocky|alma|oracle)linux|wolfi-base)(?:[:@]|$)|distroless\/|\bubi\d*\b|^scratch$/;
-const chainguardNode = /(?:chainguard|cgr\.dev).*\/node\b/;
-const redHatNode = /\bubi\d*\/nodejs/;
+export const chainguardNode: RegExp = /(?:chainguard|cgr\.dev).*\/node\b/;
+export const redHatNode: RegExp = /\bubi\d*\/nodejs/;
 
 const dialects: Rows<Dialect | null> = [
   [/alpine|busybox|wolfi|(?:chainguard|cgr\.dev)|distroless.*debug/, 'busybox'],

@@ -4,9 +4,11 @@
  */
 import type { ImagePrograms } from '../../../kubernetes/ports/image-facts.ts';
 import { baseName, joinPath } from '../../shell/interpreter/paths.ts';
+import { chainguardNode, redHatNode } from './base-images.ts';
 import type { CopyStep, RunStep } from './build-plan.ts';
 import { type DockerfileImage, hasUnknownParts } from './dockerfile-image.ts';
 import { namesIn } from './omitted-files.ts';
+import { withoutVersion } from './package-installs.ts';
 import { launcherNames, officialEntryPointPath } from './project-launch.ts';
 import { commandsOfRun } from './run-commands.ts';
 
@@ -23,9 +25,9 @@ const pathsOf = (folders: Words, names: Words): Words =>
 const anywhere = (names: Words): Words => pathsOf(['*'], names);
 
 const ofBases: readonly (readonly [image: RegExp, files: Words])[] = [
-  [/(?:chainguard|cgr\.dev).*\/node\b/, pathsOf([...merged, ...mergedForRoot], [...ofNode, 'dumb-init'])],
+  [chainguardNode, pathsOf([...merged, ...mergedForRoot], [...ofNode, 'dumb-init'])],
   [/distroless\/nodejs/, anywhere(['node'])],
-  [/\bubi\d*\/nodejs/, pathsOf(merged, ['node', 'npm', 'npx'])],
+  [redHatNode, pathsOf(merged, ['node', 'npm', 'npx'])],
   [/(?:^|\/)node(?:[:@]|$)/, [...pathsOf(['/usr/local/bin'], ofNode), officialEntryPointPath]],
 ];
 
@@ -128,6 +130,6 @@ function globalPackagesOf([name = '', ...args]: Words): Words {
   const isGlobal = verb === 'link' || args.some((word) => /^(?:-g|(?:--|--location=)?global)$/.test(word));
   if (!isGlobal || !/^(?:i|install|add|link)$/.test(verb)) return [];
   return (operands.length === 0 ? ['.'] : operands).map((word) =>
-    /^[./]|\.tgz$/.test(word) ? '.' : word.replace(/(?<=.)@.*/, ''),
+    /^[./]|\.tgz$/.test(word) ? '.' : withoutVersion(word),
   );
 }

@@ -29,7 +29,7 @@ export function unpacksArchive(step: BuildStep): boolean {
   return step.type === 'copy' && step.unpacks && step.sources.some((source) => archive.test(source));
 }
 
-function doubtAt({ file }: Pick<ImageFacts, 'file'>, line: number, text: string): Doubt {
+export function doubtAt({ file }: Pick<ImageFacts, 'file'>, line: number, text: string): Doubt {
   return { name: `${file}:${line}`, reason: `${file}, line ${line}: ${text}` };
 }
 

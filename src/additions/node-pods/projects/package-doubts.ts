@@ -12,6 +12,7 @@ import { transformSync } from '../../../platform/io/user-modules/esbuild.ts';
 import { resolveLink } from '../../../platform/io/user-modules/resolve.ts';
 import type { Link } from '../../../runtime/ports/modules-port.ts';
 import { nodeOptionsOf } from '../../containers/images/node-options.ts';
+import { doubtAt } from './dockerfile-doubts.ts';
 import type { OpenProject } from './dockerfile-project.ts';
 import { packageAround } from './omitted-paths.ts';
 
@@ -34,7 +35,7 @@ export function packageDoubts(
     const text = isGlobal
       ? `this step installs ${found.name} globally, where the program's import of it would not find it: move it to dependencies`
       : `the program uses the package ${found.name}, and it is not known whether the image has it after this step: install it without a condition, as with RUN npm ci`;
-    return { name: `${facts.file}:${line}`, reason: `${facts.file}, line ${line}: ${text}` };
+    return doubtAt(facts, line, text);
   });
 }
 
