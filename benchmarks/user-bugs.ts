@@ -56,8 +56,8 @@ interface UserBug {
   readonly seed: number;
   /** The length of that run, if the test has none. */
   readonly seconds?: number | undefined;
-  /** False if the seed alone shows the bug, and `mostly` if some seeds do. */
-  readonly needsFaults?: boolean | 'mostly' | undefined;
+  /** False if the seed alone shows the bug. */
+  readonly needsFaults?: boolean | undefined;
   /** Tells the violation that the planted bug causes from others. */
   readonly symptom: RegExp;
   /** A trace shows the cause if it matches all of these. */

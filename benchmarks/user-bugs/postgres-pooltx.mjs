@@ -34,8 +34,8 @@ export default pooltxTest(true);
 
 export const seed = 1;
 export const seconds = 20;
-// Two bans can also meet at one replica by chance.
-export const needsFaults = 'mostly';
+// Two bans also meet at one replica without a fault.
+export const needsFaults = false;
 export const faults = {
   steps: [
     { delay: 'pod/db-0', by: ['20ms', '100ms'], for: '15s' },

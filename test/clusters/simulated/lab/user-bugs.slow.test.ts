@@ -18,6 +18,5 @@ test.for(userBugNames())('%s', async (name) => {
   }
   expect((await run(fixed, seed)).outcome).toBe('ok');
   const calm = await stress({ module: buggy, simulated: { seed } });
-  const allowed = needsFaults === 'mostly' ? ['ok', 'bug'] : [needsFaults ? 'ok' : 'bug'];
-  expect(allowed, calm.text).toContain(showsBug(calm) ? 'bug' : calm.outcome);
+  expect(showsBug(calm) ? 'bug' : calm.outcome, calm.text).toBe(needsFaults ? 'ok' : 'bug');
 });
