@@ -22,6 +22,7 @@ import { benchSimulatedPods, benchSimulatedPodsMemory } from './simulated-pods.t
 import { benchSimulation } from './simulation.ts';
 import { benchStartup, benchStartupOfCommand, benchWithoutKubernetes } from './startup.ts';
 import { type Figure, printFigures } from './statistics.ts';
+import { benchStoreLibrary } from './store-library.ts';
 import { benchUserBugs, userBugNames } from './user-bugs.ts';
 
 const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
@@ -39,6 +40,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
   envtest: benchEnvtest,
   etcd: () => benchEtcd(true),
   'etcd-memory': () => benchEtcd(false),
+  'store-library': benchStoreLibrary,
   'long-turns': benchLongTurns,
   simulation: benchSimulation,
   'simulated-pods': benchSimulatedPods,
