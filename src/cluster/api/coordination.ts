@@ -137,7 +137,9 @@ class ProgramHold {
   /** `#won$` emits when the program holds the lock, and `#over$` when it no longer does. */
   readonly #won$ = new Subject<void>();
   readonly #over$ = new Subject<void>();
-  readonly #ending = new AbortController();
+  /** Made when the program first reads `signal`, because most never do, and an abort costs as much as a request. */
+  #ending: AbortController | undefined;
+  #endReason: string | null = null;
   #held: LockHandle | null = null;
   #isLost = false;
 
@@ -147,7 +149,13 @@ class ProgramHold {
     this.#title = contest.title;
     this.#context = contenderContext(client);
     const replicas = client.store.refreshReplicas();
-    const settings = { ttlSeconds, isTtlFixed: true, replicas, checkFailure: throwIfPermanent };
+    const settings = {
+      ttlSeconds,
+      isTtlFixed: true,
+      replicas,
+      spare: client.spareLease,
+      checkFailure: throwIfPermanent,
+    };
     this.#contender = new Contender(contest, settings, this.#context);
     this.acquired = new Promise((resolve, reject) => {
       merge(this.#stopped$(`the ${this.#title}`), this.#givenUp$(options), this.#events$())
@@ -223,14 +231,22 @@ class ProgramHold {
   }
 
   #end(reason: string, isLost: boolean): void {
-    if (this.#ending.signal.aborted) return;
+    if (this.#endReason !== null) return;
+    this.#endReason = reason;
     this.#isLost = isLost;
     this.#client.noteHold(this.#title, false);
     this.#over$.next();
-    this.#ending.abort(lockLost(this.#title, reason));
+    this.#ending?.abort(lockLost(this.#title, reason));
     if (isLost) this.#lost$.next();
     this.#lost$.complete();
     this.#validMs$.complete();
+  }
+
+  #signal(): AbortSignal {
+    if (this.#ending !== undefined) return this.#ending.signal;
+    this.#ending = new AbortController();
+    if (this.#endReason !== null) this.#ending.abort(lockLost(this.#title, this.#endReason));
+    return this.#ending.signal;
   }
 
   /** `write` resolves with null if the fence has refused it. */
@@ -245,12 +261,15 @@ class ProgramHold {
 
   #handle(fence: Fence): LockHandle {
     const release = (): Promise<void> => this.#release();
+    const signal = (): AbortSignal => this.#signal();
     const transaction: LockHandle['transaction'] = (wanted) =>
       this.#fenced((store) => store.fencedTransaction(fence, wanted));
     return {
       fence,
       lost$: this.#client.parts.fabric.observable(this.#lost$),
-      signal: this.#ending.signal,
+      get signal() {
+        return signal();
+      },
       validMs$: this.#validMs$,
       put: async (key, value) => (await transaction(putTransaction(key, value))).revision,
       update: (key, change) => this.#fenced((store) => store.fencedUpdate(fence, key, change)),

@@ -10,6 +10,7 @@ import type { ClientLinks } from '../../runtime/fabric/client-links.ts';
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import { StoreClient } from '../../store/client/store-client.ts';
 import type { HoldReport } from '../../store/coordination/hold-report.ts';
+import { SpareLease } from '../../store/coordination/spare-lease.ts';
 import type { StoreRef } from '../../store/protocol/store.ts';
 import type { Bridge } from '../fabric/bridge.ts';
 import type { ClientOptions } from '../fabric/client-bridge.ts';
@@ -48,6 +49,7 @@ export class ProgramClient {
   /** Tells the cluster's observers that this client has begun or ceased to hold a lock or leadership. */
   readonly noteHold: (title: string, isHeld: boolean) => void;
   readonly joins = new JoinQueue();
+  readonly spareLease = new SpareLease();
   /** For further clients of the API that are paused together with this one. */
   readonly parts: ApiClientParts;
   readonly #bridge: ClientBridge;
@@ -91,6 +93,7 @@ export class ProgramClient {
   restoreFrom(former: ProgramClient): void {
     this.store.restoreFrom(former.store);
     this.api.restoreFrom(former.api);
+    this.spareLease.restoreFrom(former.spareLease);
   }
 
   /** Sends the next requests to the store replica and the API server of this master, if it has them. */

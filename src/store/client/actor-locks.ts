@@ -33,6 +33,7 @@ import { Contender } from '../coordination/contender.ts';
 import { type Contest, electionContest, lockContest } from '../coordination/contest.ts';
 import type { HoldReport } from '../coordination/hold-report.ts';
 import type { FailedRequest } from '../coordination/lease-holder.ts';
+import { SpareLease } from '../coordination/spare-lease.ts';
 import { leaseTtlSecondsMax, leaseTtlSecondsMin } from '../replica/limits.ts';
 import type { Fence } from '../replica/recipes/election.ts';
 import { type FencedWrites, fencedWrites } from './fenced-writes.ts';
@@ -88,6 +89,7 @@ export class ActorLocks {
   /** Releases outlive the subscriptions that cause them. */
   readonly #releases$ = new Subject<Observable<unknown>>();
   readonly #refused$ = new Subject<object>();
+  readonly #spare = new SpareLease();
   #isStopping = false;
 
   constructor(
@@ -169,6 +171,7 @@ export class ActorLocks {
         ttlSeconds,
         isTtlFixed: fixedTtlSeconds !== undefined,
         replicas: this.#store.refreshReplicas(),
+        spare: this.#spare,
         checkFailure: throwUnlessFull,
         stepDown$,
       };

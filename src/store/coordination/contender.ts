@@ -47,6 +47,7 @@ import { type Granted, LeaseHolder } from './lease-holder.ts';
 import { renewUntilLost$ } from './lease-renewal.ts';
 import { electionRetryMs } from './limits.ts';
 import { leaseEnded } from './renewal.ts';
+import type { SpareLease } from './spare-lease.ts';
 
 export interface ContenderOptions {
   readonly ttlSeconds: number;
@@ -56,6 +57,8 @@ export interface ContenderOptions {
   readonly isReserved?: true;
   /** The replicas to ask. The caller keeps the list up to date. */
   readonly replicas: FailoverList<StoreRef>;
+  /** That of the client, if it can compete many times a second. */
+  readonly spare?: SpareLease;
   /** Its error ends the competition. Default: every failure is retried. */
   readonly checkFailure?: CheckFailure;
   /** Emits a reason for the holder to give up. `renewed$` emits the time that each renewal took. */
@@ -104,8 +107,10 @@ export class Contender {
       return EMPTY;
     });
     const pause$ = timer(electionRetryMs, this.#context.scheduler).pipe(ignoreElements());
-    const term$ = this.#requests.grant$().pipe(
+    const granted$ = this.#options.spare?.grant$(this.#holder, this.#requests) ?? this.#requests.grant$();
+    const term$ = granted$.pipe(
       mergeMap((granted) => this.#term$(granted)),
+      takeWhile(({ type }) => type === 'held' || type === 'waiting', true),
       mergeMap((event): Observable<HoldEvent> => {
         if (event.type === 'lost') return concat(of(event), leave$, pause$);
         if (event.type !== 'occupied') return of(event);
@@ -147,7 +152,7 @@ export class Contender {
     return merge(revoked$, timer(timeoutMs, this.#context.scheduler).pipe(map(() => false))).pipe(take(1));
   }
 
-  /** Competes with one lease. Completes after `lost`, `taken` or `occupied`. */
+  /** Competes with one lease, until `lost`, `taken` or `occupied`. */
   #term$(granted: Granted): Observable<HoldEvent | Occupied> {
     const holder = this.#holder;
     holder.leases = [granted.lease];
@@ -177,9 +182,7 @@ export class Contender {
         return merge(stepDown$(event.fence, this.#renewed$).pipe(map(lost)), held$(event.fence));
       }),
     );
-    return merge(ended$.pipe(map(lost)), entered$).pipe(
-      takeWhile(({ type }) => type === 'held' || type === 'waiting', true),
-    );
+    return merge(ended$.pipe(map(lost)), entered$);
   }
 
   /** Carries out the steps of a contest. Emits each wait, and then the outcome. */

@@ -51,7 +51,6 @@ export class LeaseHolder {
   /** Until this time, the lease certainly exists. renewal.ts sets it. */
   safeUntilMs = 0;
   readonly #options: LeaseHolderOptions;
-  /** The lifetime of the next lease. */
   #ttlMs: number;
   #usualMs: number;
 
@@ -111,6 +110,11 @@ export class LeaseHolder {
       else isUnknown = true;
     }
     return isUnknown ? 'unknown' : null;
+  }
+
+  /** The lifetime of the next lease. */
+  get nextMs(): number {
+    return this.#ttlMs;
   }
 
   /** The lifetime of leases while the store responds quickly. */

@@ -22,6 +22,12 @@ export const waiterPollMsMax = 5_000;
 /** The first pause after a replica has refused a request of a contender. It doubles up to `electionRetryMs`. */
 export const refusedRetryMs = 10;
 
+/**
+ * A spare lease (spare-lease.ts) is not used after this time, so a holder has at least 95 % of the shortest TTL
+ * before it.
+ */
+export const spareLeaseAgeMsMax = 50;
+
 /** The number of renewals within the duration of a lease. */
 export const renewalsPerLease = 4;
 
