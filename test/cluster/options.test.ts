@@ -59,9 +59,15 @@ test('without an election timeout, it leaves room for five heartbeats', () => {
     idleHeartbeatTicks: 16,
     electionTicks: 20,
     expectedDelayTicks: 5,
+    defersToTick: true,
   });
   // Whoever sets the time between heartbeats gets them at this interval, also in an idle cluster.
-  expect(raftWith({ heartbeatMs: 60 })).toEqual({ heartbeatTicks: 6, electionTicks: 30, expectedDelayTicks: 5 });
+  expect(raftWith({ heartbeatMs: 60 })).toEqual({
+    heartbeatTicks: 6,
+    electionTicks: 30,
+    expectedDelayTicks: 5,
+    defersToTick: true,
+  });
   expect(raftWith({ electionTimeoutMs: 300 })).toMatchObject({ electionTicks: 30, expectedDelayTicks: 0 });
 });
 

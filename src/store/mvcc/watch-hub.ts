@@ -5,6 +5,9 @@
  *
  * The watchers of an event are found with a map of keys and an interval index, not by checking all watchers. A watcher
  * becomes ready with the first matching event and is announced once. It is idle again after it was pulled to the end.
+ * Events outside of a watcher's `valuesOf` mostly tell it the revision, so they alone are not announced before
+ * `releaseDeferred`.
+ *
  * Follows etcd server/storage/mvcc/watchable_store.go. Difference: there are no lists of unsynced and victim watchers,
  * because events are not pushed.
  */
@@ -24,6 +27,7 @@ import {
   type WatcherId,
   type WatchOptions,
   wants,
+  wantsValue,
 } from './watcher.ts';
 
 export class WatchHub {
@@ -31,6 +35,7 @@ export class WatchHub {
   readonly #byKey = new Map<string, Set<Watcher>>();
   readonly #byRange = new IntervalIndex<Watcher>();
   readonly #ready = new Set<Watcher>();
+  readonly #deferred = new Set<Watcher>();
   #keyspace: Keyspace;
   #nextId = 1;
 
@@ -40,6 +45,10 @@ export class WatchHub {
 
   get size(): number {
     return this.#watchers.size;
+  }
+
+  get hasDeferred(): boolean {
+    return this.#deferred.size > 0;
   }
 
   has(id: WatcherId): boolean {
@@ -83,6 +92,13 @@ export class WatchHub {
       if (exact !== undefined) for (const watcher of exact) this.#offer(watcher, event);
       this.#byRange.forEachAt(key, (watcher) => this.#offer(watcher, event));
     }
+  }
+
+  /** Makes the watchers ready whose events have all been outside of their `valuesOf`. */
+  releaseDeferred(): void {
+    if (!this.hasDeferred) return;
+    for (const watcher of this.#deferred) this.#ready.add(watcher);
+    this.#deferred.clear();
   }
 
   /**
@@ -134,6 +150,7 @@ export class WatchHub {
     const before = this.#keyspace.revision;
     assert(keyspace.revision >= before, 'a snapshot is not older', { before, after: keyspace.revision });
     this.#keyspace = keyspace;
+    this.releaseDeferred();
     for (const watcher of this.#watchers.values()) {
       if (watcher.isPending) continue;
       watcher.nextRevision = Math.max(watcher.nextRevision, before + 1) as Revision;
@@ -153,10 +170,17 @@ export class WatchHub {
 
   #offer(watcher: Watcher, event: Event): void {
     const revision = event.keyValue.modRevision;
-    if (watcher.isPending || revision < watcher.nextRevision || !wants(watcher, event)) return;
-    watcher.nextRevision = revision;
-    watcher.nextEvent = 0;
-    this.#markPending(watcher);
+    const isAnnounced = watcher.isPending && !this.#deferred.has(watcher);
+    if (isAnnounced || revision < watcher.nextRevision || !wants(watcher, event)) return;
+    if (!watcher.isPending) {
+      watcher.nextRevision = revision;
+      watcher.nextEvent = 0;
+      watcher.isPending = true;
+    }
+    if (wantsValue(watcher, event)) {
+      this.#deferred.delete(watcher);
+      this.#ready.add(watcher);
+    } else this.#deferred.add(watcher);
   }
 
   #markPending(watcher: Watcher): void {

@@ -15,7 +15,10 @@ export interface WatchOptions {
   readonly noDelete?: boolean;
   /** Delivers the previous version with each event. */
   readonly previous?: boolean;
-  /** Limits values to the keys in this range. For other keys, events have an empty value. Default: all values. */
+  /**
+   * Limits values to the keys in this range. The events of other keys have an empty value, and can come a tick late.
+   * Default: all values.
+   */
   readonly valuesOf?: KeyRange;
   /** Allows a response to end inside a revision that is too large for one response. */
   readonly fragment?: boolean;
@@ -54,11 +57,15 @@ export function makeWatcher(id: WatcherId, options: WatchOptions, nextRevision: 
 }
 
 /** Returns the event in the form that the watcher receives. */
-export function shownTo({ options }: Watcher, event: Event, hidesPrevious: boolean): Event {
+export function shownTo(watcher: Watcher, event: Event, hidesPrevious: boolean): Event {
   const shown = hidesPrevious && event.previous !== null ? { ...event, previous: null } : event;
-  const { keyValue } = shown;
-  if (options.valuesOf === undefined || containsKey(options.valuesOf, keyValue.key)) return shown;
-  return { ...shown, keyValue: { ...keyValue, value: emptyBytes }, previous: null };
+  if (wantsValue(watcher, event)) return shown;
+  return { ...shown, keyValue: { ...shown.keyValue, value: emptyBytes }, previous: null };
+}
+
+/** Returns whether the watcher receives the value of a matching event. */
+export function wantsValue({ options: { valuesOf } }: Watcher, { keyValue }: Event): boolean {
+  return valuesOf === undefined || containsKey(valuesOf, keyValue.key);
 }
 
 /** Returns whether the event matches the watcher. */

@@ -62,6 +62,7 @@ export class Replica {
   readonly #members: MemberChanges;
   readonly #startMs: MonotonicMs;
   readonly #tickMs: number;
+  readonly #defersToTick: boolean;
   readonly #deadlineTicks: number;
   /** No request waits longer, whatever its client's timeout is. */
   readonly #timeoutMsMax: number;
@@ -78,6 +79,7 @@ export class Replica {
     this.#random = options.random;
     this.#startMs = nowMs;
     this.#tickMs = tickMs;
+    this.#defersToTick = timing.defersToTick === true;
     this.#deadlineTicks = Math.ceil(deadlineCheckMs / tickMs);
     this.#nowMs = nowMs;
     this.#machine = new StateMachine(options.formerQuotaBytes);
@@ -129,6 +131,7 @@ export class Replica {
     this.setTime(nowMs);
     this.#ticks += 1;
     this.#log.raft.tick();
+    this.#machine.mvcc.watches.releaseDeferred();
     if (this.#ticks < this.#deadlineTicks) return;
     this.#ticks = 0;
     this.#proposer.expire(nowMs);
@@ -153,6 +156,7 @@ export class Replica {
    */
   quietTicks(): number {
     const { raft } = this.#log;
+    if (this.#machine.mvcc.watches.hasDeferred) return 0;
     // A leader wakes up for heartbeats often enough to check request deadlines. That does not hold while it is blocked
     // on its disk, because it would not notice that it was deposed.
     if ((this.#isLeader && !this.#log.isBlocked) || !this.#isWaiting) return raft.quietTicks();
@@ -269,8 +273,11 @@ export class Replica {
     }
     this.#log.advance();
     this.#checkSpace();
+    const { watches } = this.#machine.mvcc;
+    // An API server that reads the revision then waits for its watch to reach it.
+    if (!this.#defersToTick || this.#reads.length > 0) watches.releaseDeferred();
     this.#reads.serve(this.#log.appliedIndex, this.#isLeader, this.#nowMs);
-    for (const watcher of this.#machine.mvcc.watches.takeReady()) this.#effects.add({ type: 'watchReady', watcher });
+    for (const watcher of watches.takeReady()) this.#effects.add({ type: 'watchReady', watcher });
     this.#log.raft.awaitLeader(this.#isWaiting);
     return this.#effects.takeAll();
   }

@@ -1,4 +1,4 @@
-/** What waiting for a lock and handing it on cost, counted with a short and a long queue. */
+/** What taking a lock, waiting for it and handing it on cost, in log entries and messages. */
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
 
@@ -22,14 +22,11 @@ async function costOf(cluster, work) {
   return { ...cost, entries: (await cluster.status()).commitIndex - before };
 }
 
+const start = () => Cluster.start({ masters: 3, nodes: 0, controllers: [], scheduler: false, simulated: { seed: 1 } });
+const leasesOf = async (cluster) => (await cluster.store.request({ type: 'leaseList' }, 'leases')).ids;
+
 async function costsWith(acquire, waiters) {
-  await using cluster = await Cluster.start({
-    masters: 3,
-    nodes: 0,
-    controllers: [],
-    scheduler: false,
-    simulated: { seed: 1 },
-  });
+  await using cluster = await start();
   const queue = [];
   const joining = await costOf(cluster, async () => {
     for (let index = 0; index <= waiters; index += 1) queue.push(acquire(cluster, index));
@@ -55,4 +52,66 @@ test.each(Object.keys(contests))('the waiters of a %s cost the same in a queue o
   expect(many.handing.entries).toBe(few.handing.entries);
   expect(many.handing.messages).toBeLessThan(1.2 * few.handing.messages);
   expect(many.handing.bytes).toBeLessThan(1.2 * few.handing.bytes);
+});
+
+test.each(Object.keys(contests))('a free %s costs three commits, and two in quick succession', async (name) => {
+  await using cluster = await start();
+  const once = () => costOf(cluster, async () => (await contests[name](cluster, 0)).release());
+  const before = await leasesOf(cluster);
+  expect((await once()).entries).toBe(3);
+  expect(await leasesOf(cluster)).toEqual(before);
+  const often = await costOf(cluster, async () => {
+    for (let round = 0; round < 100; round += 1) await (await contests[name](cluster, 0)).release();
+  });
+  expect(often.entries).toBeLessThanOrEqual(2 * 100 + 2);
+  expect(await leasesOf(cluster)).toHaveLength(before.length + 1);
+  await cluster.sleep(100);
+  expect((await once()).entries).toBe(3);
+});
+
+test('a lock in quick succession has its own TTL, and a new fence', async () => {
+  await using cluster = await start();
+  const fences = new Set();
+  for (const ttlSeconds of [5, 5, 5, 60, 60, 60, 5]) {
+    await using lock = await cluster.acquireLock('x', { ttlSeconds });
+    const { lease: id } = await cluster.store.get(lock.fence.key);
+    const lease = await cluster.store.request({ type: 'leaseTimeToLive', id, withKeys: false }, 'leaseTimeToLive');
+    expect(lease.grantedTtlSeconds).toBe(ttlSeconds);
+    fences.add(lock.fence.key);
+  }
+  expect(fences.size).toBe(7);
+});
+
+test('callers get a lock in the order of their calls, at any pace, and take few leases in vain', async () => {
+  await using cluster = await start();
+  const before = await leasesOf(cluster);
+  const order = [];
+  const callers = [];
+  for (let index = 0; index < 200; index += 1) {
+    callers.push(cluster.acquireLock('x').then((lock) => order.push(index) && lock.release()));
+    if (index % 3 === 0) await cluster.sleep(index % 7);
+  }
+  await Promise.all(callers);
+  expect(order).toEqual(callers.map((_, index) => index));
+  expect((await leasesOf(cluster)).length - before.length).toBeLessThan(40);
+});
+
+test('the signal of a released lock is aborted, also if it is first read afterwards', async () => {
+  await using cluster = await start();
+  const lock = await cluster.acquireLock('x');
+  await lock.release();
+  expect(lock.signal.reason).toMatchObject({ code: 'lockLost' });
+});
+
+test('API servers get the events of other keys once a tick', async () => {
+  await using cluster = await start();
+  let items = 0;
+  cluster.messages$.subscribe(({ from, to }) => {
+    if (from.endsWith('/store') && to.includes('/api')) items += 1;
+  });
+  const startMs = cluster.nowMs();
+  for (let index = 0; index < 300; index += 1) await cluster.store.put('key', 'value');
+  const ticks = Math.ceil((cluster.nowMs() - startMs) / 10) + 1;
+  expect(ticks).toBeLessThan(200);
+  expect(items).toBeLessThanOrEqual(3 * ticks);
 });

@@ -314,6 +314,21 @@ test('beyond the quota puts are refused with noSpace, and deleting and compactin
   expect(mvcc.revision).toBe(4);
 });
 
+test('a watch is announced at once for a key whose value it wants, and for other keys on release', () => {
+  const mvcc = new Mvcc();
+  const watcher = watch(mvcc, { valuesOf: prefixRange('a'), startRevision: 0 });
+  run(mvcc, put('b', '1'));
+  expect(mvcc.watches.takeReady()).toEqual([]);
+  run(mvcc, put('a', '1'));
+  expect(mvcc.watches.takeReady()).toEqual([watcher]);
+  expect(mvcc.watches.hasDeferred).toBe(false);
+  expect(drain(mvcc, watcher).flat()).toHaveLength(2);
+  run(mvcc, put('b', '2'));
+  mvcc.watches.releaseDeferred();
+  expect(mvcc.watches.takeReady()).toEqual([watcher]);
+  expect(drain(mvcc, watcher).flat()).toHaveLength(1);
+});
+
 test('a watch that asks for the values of a range gets every event, and the others without their values', () => {
   const mvcc = example();
   const events = drain(mvcc, watch(mvcc, { valuesOf: prefixRange('a'), previous: true })).flat();

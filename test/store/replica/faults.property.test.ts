@@ -153,6 +153,7 @@ function runGroup(seed: number): { acknowledged: number; snapshots: number; lost
   const random = new Random(seed, 'faults');
   const group = new StoreGroup({
     seed,
+    defersToTick: seed % 2 === 0,
     lossChance: random.pick([0, 0.02, 0.1]),
     doubleChance: random.pick([0, 0.1]),
     delayTicksMax: random.integer(0, 3),

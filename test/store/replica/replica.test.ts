@@ -1,7 +1,7 @@
 /** The behaviour of one group of replicas for its clients, step by step, without faults unless a test injects them. */
 import { expect, test } from 'vitest';
 import { utf8 } from '../../../src/base/bytes.ts';
-import { singleKey } from '../../../src/store/mvcc/key-range.ts';
+import { everyKey, singleKey } from '../../../src/store/mvcc/key-range.ts';
 import type { LeaseId, Revision } from '../../../src/store/mvcc/key-value.ts';
 import { type Operation, putOperation, rangeQuery } from '../../../src/store/mvcc/transaction.ts';
 import type { ReplicaId } from '../../../src/store/raft/message.ts';
@@ -251,6 +251,23 @@ test('a replica recovers from its own disk alone, with leases, history and watch
     expect(group.call(1, { type: 'hash', revision: 0 as Revision })).toEqual(before);
   }
   expect(group.replica(1).status()).toMatchObject({ leases: 1, keys: 7 });
+});
+
+test.each([
+  ['a read of the revision', (replica) => replica.request(1_001, { type: 'readRevision' })],
+  ['a tick', (replica) => replica.tick()],
+])('the event of a key whose value a watcher does not want is announced after %s', (_, release) => {
+  const group = new StoreGroup({ seed: 14, replicas: 1, defersToTick: true });
+  const replica = group.untilLeader();
+  replica.watch({ range: everyKey, valuesOf: singleKey('a'), startRevision: 0 });
+  const typesOfEffects = () => replica.takeEffects().map(({ type }) => type);
+  group.run(10);
+  replica.request(1_000, put('b', '1'));
+  replica.persisted(replica.takeEffects().find(({ type }) => type === 'persist').number);
+  expect(typesOfEffects()).toEqual(['reply']);
+  expect(replica.quietTicks()).toBe(0);
+  release(replica);
+  expect(typesOfEffects()).toContain('watchReady');
 });
 
 test('a watcher on a follower is announced once when events come, and again only after it was pulled to the end', () => {

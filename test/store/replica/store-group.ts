@@ -19,6 +19,7 @@ import type { RequestHandle, StoreReply, StoreRequest } from '../../../src/store
 import { SimulatedDisk } from './simulated-disk.ts';
 
 export interface GroupOptions {
+  readonly defersToTick?: boolean;
   readonly seed: number;
   readonly replicas?: number;
   readonly lossChance?: number;
@@ -103,7 +104,7 @@ export class StoreGroup {
       clusterId: owner,
       start: this.#recover(host.disk, id, intent),
       random: new Random(this.#options.seed, id, this.#boots),
-      timing: { electionTicks: 30, heartbeatTicks: 5 },
+      timing: { electionTicks: 30, heartbeatTicks: 5, defersToTick: this.#options.defersToTick },
       tickMs,
       nowMs: this.nowMs,
       ...(this.#options.settings && { settings: this.#options.settings }),
