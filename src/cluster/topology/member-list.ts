@@ -120,7 +120,8 @@ export class MemberList {
 
   /** Returns the masters that serve and have a part. */
   withPart(part: MasterPart): string[] {
-    return this.members().filter((name) => this.has(name, part));
+    const serving = this.record.masters.filter((entry) => entry.phase === 'member' && hasPart(entry, part));
+    return serving.map(({ name }) => name);
   }
 
   /** Returns the masters that serve and certainly have a vote. */

@@ -19,5 +19,7 @@ export function awaitsPromotion({ options, roster }: Sources, master: string, pa
 
 /** Returns the masters that have a part, without those at which it awaits a promotion. */
 export function workingMasters(sources: Sources, part: MasterPart): string[] {
-  return sources.roster.withPart(part).filter((master) => !awaitsPromotion(sources, master, part));
+  const all = sources.roster.withPart(part);
+  // Each request of a program asks this.
+  return sources.roster.learners().length === 0 ? all : all.filter((master) => !awaitsPromotion(sources, master, part));
 }

@@ -120,6 +120,8 @@ class FileDisk {
 
   async #run(): Promise<void> {
     this.#isRunning = true;
+    // The thread first finishes its turn and sends its messages, so that other replicas write at the same time.
+    await Promise.resolve();
     while (this.#queue.length > 0 && !this.#isClosed) {
       const first = this.#queue[0] as DiskCommand;
       const events = isAppend(first) ? await this.#appendGroup(first.file) : [await this.#carryOutFirst()];
