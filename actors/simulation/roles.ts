@@ -86,6 +86,8 @@ function rolesOf(additions: NodeAdditions, entry: string, universe: Universe, co
     }
     case 'master':
       return ['store', 'api', 'control'].flatMap((part) => rolesOf(additions, part, universe, code));
+    case 'serving-master':
+      return ['master', 'etcd'].flatMap((part) => rolesOf(additions, part, universe, code));
     case 'balancer':
       return [
         defineRole({ name: 'balancer', actor: simulatedBalancerActor }),

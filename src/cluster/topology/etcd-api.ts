@@ -19,8 +19,8 @@ type Listening = Pick<BlueprintOptions, 'roster' | 'identity'>;
 const simulatedNetwork = '10.3';
 
 /**
- * Returns the thread that serves etcd's API for a master. It is a separate thread, so that a cluster without this
- * option does not load its code.
+ * Returns the thread that serves etcd's API for a master. If the master's API shares a thread with its replica, this
+ * one joins them (masters.ts).
  */
 export function etcdThread(blueprint: BlueprintOptions, master: string): ThreadDesign[] {
   const { options, roster, clusterId } = blueprint;

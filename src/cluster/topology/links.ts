@@ -7,6 +7,7 @@
 const kindsOf: Readonly<Record<string, readonly string[]>> = {
   master: ['store', 'api', 'control'],
   masters: ['store', 'api', 'control', 'balancer'],
+  'serving-master': ['store', 'api', 'control', 'etcd'],
   'etcd-master': ['store', 'api', 'control'],
   'etcd-store': ['store'],
 };

@@ -34,7 +34,16 @@ interface Spare extends ControlledWorker {
 }
 
 /** The bundles whose threads are reused. Threads of users' actors are not, because their modules stay loaded. */
-const reusable: ReadonlySet<string> = new Set(['api', 'balancer', 'control', 'master', 'masters', 'node', 'store']);
+const reusable: ReadonlySet<string> = new Set([
+  'api',
+  'balancer',
+  'control',
+  'master',
+  'masters',
+  'node',
+  'serving-master',
+  'store',
+]);
 
 /** Enough for the threads of three masters and some nodes. */
 const sparesMax = 12;
