@@ -348,7 +348,7 @@ function binOf(name: string, view: ProjectView): string | null {
   return /^\w[\w.-]{0,99}$/.test(name) ? view.binNamed(name) : null;
 }
 
-/** Up to 0.6, the mapped file got every command as its arguments. */
+/** Returns whether a command names no program or file, so that it can be an argument of the mapped file. */
 function isPlainWord(name: string, view: ProjectView): boolean {
   const isKnown = isNode(name) || name === 'env' || startsPrograms(name) || tools.test(name);
   return !isKnown && !/\/|\.sh$/.test(name) && !modulePath.test(name) && binOf(name, view) === null;

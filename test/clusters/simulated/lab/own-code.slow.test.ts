@@ -74,7 +74,7 @@ test.each(['pages', 'seats'])('the failure file 0.8.0/%s still fails', async (na
   expect(run.violation?.text).toMatch(/2 pages|has seat/);
 });
 
-// The search of 0.7.0 drew these faults for services, and that of 0.8.0 does not.
+// These files have faults that the search does not draw for services.
 test.each([
   ['one-way', /counted twice/],
   ['majority', /without a confirmation/],
