@@ -1,12 +1,13 @@
 /** Checks the documentation: its tables equal those in the sources, and what it names is there. */
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
+import { commandsPage } from '../../scripts/command-tables.ts';
 import { limitsPage } from '../../scripts/limits.ts';
 import { pagesWithOptionTables } from '../../scripts/option-tables.ts';
 import { profilePages } from '../../scripts/profile-tables.ts';
 import { repositoryText } from '../../scripts/repository-text.ts';
 import { performancePage } from '../../scripts/user-bugs-table.ts';
-import { fileRule, generatedRule, matches, rule, type TextFile } from './rule.ts';
+import { fileRule, generatedRule, matches, readFiles, rule, type TextFile } from './rule.ts';
 
 const pages = /^((actors|docs|scripts|src|test)\/.*|[A-Z]+)\.md$/;
 
@@ -21,6 +22,55 @@ generatedRule('docs/reference/profiles.md has the shortcuts and the figures; oth
 generatedRule('docs/reference/performance.md has the recorded searches; otherwise run npm run docs', () => [
   performancePage(),
 ]);
+
+generatedRule('docs/reference/commands.md has each visible command and flag; otherwise run npm run docs', () => [
+  commandsPage(),
+]);
+
+let writtenManual: string | undefined;
+
+rule('a page of the manual that is not generated names each exported value', {
+  inputs: () => matches(repositoryText('test/repository/public-surface.txt'), /^value \S+ ([\w$]+)$/gm),
+  problems(name) {
+    writtenManual ??= readFiles(/^docs\/(?!internals\/|reference\/(api\/|commands\.md)).*\.md$/)
+      .flatMap(({ text }) => matches(text, /```[\s\S]*?```|`[^`]+`/g))
+      .join('\n');
+    return new RegExp(`(?<![\\w$])${name.replace('$', '\\$')}(?![\\w$])`).test(writtenManual) ? [] : [name];
+  },
+  bad: ['someNewExport', 'Clust'],
+});
+
+/** These read what earlier releases have stored, or test that, and so must say which release wrote what. */
+const aboutStoredData = [
+  'docs/reference/upgrading.md',
+  'src/additions/containers/programs/process-runtime.ts',
+  'src/additions/operators/search/explore-operator.ts',
+  'src/cluster/lifecycle/former-host-paths.ts',
+  'src/cluster/recovery/quota-choice.ts',
+  'src/lab/engine/core/failure.ts',
+  'src/store/replica/command',
+  'test/clusters/threads/administration.slow.test.ts',
+  'test/external/kubectl/apply.slow.test.ts',
+  'test/store/replica/former-quota.test.ts',
+  'test/support/fixtures/',
+];
+const releases = matches(repositoryText('CHANGELOG.md'), /^## (\d+\.\d+)\.\d+$/gm).join('|').replaceAll('.', '\\.');
+/** Matches a release with three numbers, and one with two if the words around it show that it is no measurement. */
+const release = new RegExp(
+  `(?<![\\w.@/^~-])v?(?:${releases})\\.\\d+(?![\\w/-]|\\.\\d)|` +
+    `\\b(?:version|release|up to) (?:${releases})(?=[,:;]|\\.?\\s*$|\\. )|\\b(?:${releases}) (?:or|and) (?:earlier|later)`,
+  'gim',
+);
+
+fileRule('only the changelog and the readers of stored data name a release', {
+  files: {
+    test: (path) =>
+      /\.(md|ts|mjs)$/.test(path) && path !== 'CHANGELOG.md' && !aboutStoredData.some((each) => path.startsWith(each)),
+  },
+  problems: ({ path, text }) =>
+    matches(path.endsWith('.md') ? text : matches(text, /^\s*(?:\/\/|\/?\*).*/gm).join('\n'), release),
+  bad: ['docs/new.md', 'It is faster than in 0.7.0.', 'Up to 0.6, it was slow.', 'Files of 0.3 or earlier differ.'],
+});
 
 function anchorsOf(markdown: string): string[] {
   return matches(markdown, /^#+ (.*)/gm).map((title) =>
