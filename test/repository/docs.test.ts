@@ -45,16 +45,22 @@ const aboutStoredData = [
   'docs/reference/upgrading.md',
   'src/additions/containers/programs/process-runtime.ts',
   'src/additions/operators/search/explore-operator.ts',
+  'src/cluster/faults/core/forms.ts',
   'src/cluster/lifecycle/former-host-paths.ts',
   'src/cluster/recovery/quota-choice.ts',
+  'src/cluster/topology/data-folder.ts',
   'src/lab/engine/core/failure.ts',
+  'src/lab/engine/core/trial.ts',
+  'src/platform/io/sockets/addresses.ts',
   'src/store/replica/command',
   'test/clusters/threads/administration.slow.test.ts',
   'test/external/kubectl/apply.slow.test.ts',
   'test/store/replica/former-quota.test.ts',
   'test/support/fixtures/',
 ];
-const releases = matches(repositoryText('CHANGELOG.md'), /^## (\d+\.\d+)\.\d+$/gm).join('|').replaceAll('.', '\\.');
+const releases = matches(repositoryText('CHANGELOG.md'), /^## (\d+\.\d+)\.\d+$/gm)
+  .join('|')
+  .replaceAll('.', '\\.');
 /** Matches a release with three numbers, and one with two if the words around it show that it is no measurement. */
 const release = new RegExp(
   `(?<![\\w.@/^~-])v?(?:${releases})\\.\\d+(?![\\w/-]|\\.\\d)|` +
