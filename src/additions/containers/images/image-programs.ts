@@ -8,7 +8,7 @@ import { chainguardNode, redHatNode } from './base-images.ts';
 import type { CopyStep, RunStep } from './build-plan.ts';
 import { type DockerfileImage, hasUnknownParts } from './dockerfile-image.ts';
 import { namesIn } from './omitted-files.ts';
-import { withoutVersion } from './package-installs.ts';
+import { isInstall, managerCommandOf, withoutVersion } from './package-installs.ts';
 import { launcherNames, officialEntryPointPath } from './project-launch.ts';
 import { commandsOfRun } from './run-commands.ts';
 
@@ -124,11 +124,10 @@ function filesOfPackage(name: string, image: string): Words {
   return pathsOf(name === 'gosu' ? mergedForRoot : merged, programs);
 }
 
-function globalPackagesOf([name = '', ...args]: Words): Words {
-  if (!/^(?:npm|pnpm|yarn)$/.test(name)) return [];
-  const [verb = '', ...operands] = args.filter((word) => !word.startsWith('-') && word !== 'global');
-  const isGlobal = verb === 'link' || args.some((word) => /^(?:-g|(?:--|--location=)?global)$/.test(word));
-  if (!isGlobal || !/^(?:i|install|add|link)$/.test(verb)) return [];
+function globalPackagesOf(words: Words): Words {
+  const command = managerCommandOf(words);
+  if (command === null || !(command.verb === 'link' || (command.isGlobal && isInstall(command)))) return [];
+  const { operands } = command;
   return (operands.length === 0 ? ['.'] : operands).map((word) =>
     /^[./]|\.tgz$/.test(word) ? '.' : withoutVersion(word),
   );

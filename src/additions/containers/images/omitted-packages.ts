@@ -2,7 +2,7 @@
  * Decides which packages of its project the image of a Dockerfile has, by following the commands of the package
  * managers, and each `node_modules` that is copied or moved.
  */
-import { baseName, folderName, joinPath } from '../../shell/interpreter/paths.ts';
+import { absoluteIn, baseName, folderName, joinPath } from '../../shell/interpreter/paths.ts';
 import { matchesPattern } from '../../shell/interpreter/pattern.ts';
 import type { CopyStep } from './build-plan.ts';
 import type { DockerfileImage, DockerfileStage } from './dockerfile-image.ts';
@@ -368,6 +368,5 @@ function unwrapped(command: ListedCommand): ListedCommand {
 }
 
 function pathIn({ folder }: Shell, path: KnownWord): string | null {
-  if (path?.startsWith('/')) return joinPath(path);
-  return folder === null || path === null ? null : joinPath(folder, path);
+  return path === null ? null : absoluteIn(folder, path);
 }

@@ -5,7 +5,7 @@
 import type { Accounts, FileEffect, FileOwner } from '../../../kubernetes/ports/image-facts.ts';
 import { changedMode } from '../../shell/interpreter/modes.ts';
 import { optionTable, readOptions } from '../../shell/interpreter/options.ts';
-import { baseName, folderName, joinPath } from '../../shell/interpreter/paths.ts';
+import { absoluteIn, baseName, folderName, joinPath } from '../../shell/interpreter/paths.ts';
 import { UsageError } from '../../shell/interpreter/tool.ts';
 import type { RunStep } from './build-plan.ts';
 import { accountCommands, gidOf, ownerOf, rootOwner, uidOf } from './image-accounts.ts';
@@ -198,9 +198,9 @@ function printedBy({ words: [name, ...args], input }: ListedCommand): string | n
 }
 
 function pathIn({ folder }: Build, path: string): string {
-  if (path.startsWith('/')) return joinPath(path);
-  if (folder === null) throw new UsageError('the working directory is not known');
-  return joinPath(folder, path);
+  const absolute = absoluteIn(folder, path);
+  if (absolute === null) throw new UsageError('the working directory is not known');
+  return absolute;
 }
 
 function pathsIn(build: Build, paths: readonly string[]): readonly string[] {

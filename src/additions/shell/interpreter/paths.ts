@@ -18,6 +18,12 @@ export function joinPath(...parts: readonly string[]): string {
   return normalPath(parts.filter((part) => part !== '').join('/'));
 }
 
+/** Returns a path as an absolute one, or null if it is relative and the working directory is not known. */
+export function absoluteIn(folder: string | null, path: string): string | null {
+  if (path.startsWith('/')) return joinPath(path);
+  return folder === null ? null : joinPath(folder, path);
+}
+
 /** Returns the part after the last `/`, without `ending` if it has this ending. */
 export function baseName(path: string, ending = ''): string {
   const name = partsWithDots(path).at(-1) ?? '';
