@@ -1,7 +1,7 @@
 /**
  * Compares the store as programs call it, through the library, with what they would use instead: the package `etcd3`
  * and three members of etcd, of which it talks to the leader. Both sync their logs. One client makes one call at a
- * time, and each round has a new store and a new process.
+ * time, without pauses, and each round has a new store and a new process. Only the peer needs sockets and TLS.
  */
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -17,8 +17,9 @@ import { type Figure, median } from './statistics.ts';
 const rows = {
   coldPut: 'put, the first 2,000',
   warmPut: 'put, after 6,000',
-  coldLock: 'acquire and release a free lock, the first 500',
-  warmLock: 'acquire and release a free lock, after 1,500',
+  coldLock: 'free locks in succession, the first 500',
+  warmLock: 'free locks in succession, after 1,500',
+  singleLock: 'a free lock after a pause of 60 ms',
 } as const;
 
 type Row = keyof typeof rows;

@@ -4,6 +4,7 @@
  * Prints the median latencies in µs.
  */
 import { resolve } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 
 const value = Buffer.alloc(256, 'x');
@@ -29,9 +30,10 @@ async function etcd3({ endpoint, tls }) {
   };
 }
 
-async function medianUs(call, count) {
+async function medianUs(call, count, pauseMs = 0) {
   const times = [];
   while (times.length < count) {
+    if (pauseMs > 0) await delay(pauseMs);
     const startMs = performance.now();
     await call();
     times.push(1_000 * (performance.now() - startMs));
@@ -47,4 +49,5 @@ const warmPut = await medianUs(put, 2_000);
 const coldLock = await medianUs(lock, 500);
 await medianUs(lock, 1_000);
 const warmLock = await medianUs(lock, 500);
-process.stdout.write(JSON.stringify({ coldPut, warmPut, coldLock, warmLock }), () => process.exit());
+const singleLock = await medianUs(lock, 50, 60);
+process.stdout.write(JSON.stringify({ coldPut, warmPut, coldLock, warmLock, singleLock }), () => process.exit());

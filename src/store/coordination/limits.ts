@@ -28,6 +28,12 @@ export const refusedRetryMs = 10;
  */
 export const spareLeaseAgeMsMax = 50;
 
+/** A client takes spare leases once so many contenders have followed each other within that time. */
+export const spareLeaseStreak = 8;
+
+/** An unused spare lease stays until it expires, so only leases up to this lifetime are taken in advance. */
+export const spareLeaseLifetimeMsMax = 60_000;
+
 /** The number of renewals within the duration of a lease. */
 export const renewalsPerLease = 4;
 

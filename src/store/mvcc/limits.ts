@@ -20,3 +20,6 @@ export const snapshotChunkBytesMax = 64 * 1024;
 
 /** Revisions that one pull of a watcher can read, including revisions without matching events. */
 export const pullRevisionsMax = 10_000;
+
+/** The most responses that a watcher saves from a compaction, and the size of each. */
+export const savedResponses = { count: 64, events: 500, bytes: 64 * 1024 };

@@ -135,6 +135,7 @@ export class Mvcc implements PlanContext {
     const { compactRevision } = this.#keyspace;
     if (revision <= compactRevision) return { type: 'compacted', compactRevision };
     if (revision > this.#keyspace.revision) return { type: 'futureRevision', revision: this.#keyspace.revision };
+    this.watches.saveBefore(revision);
     this.#keyspace.compact(revision);
     return { type: 'compactionDone', revision };
   }

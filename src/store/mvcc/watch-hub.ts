@@ -18,7 +18,7 @@ import type { Event } from './event.ts';
 import { IntervalIndex } from './interval-index.ts';
 import { costBytes, type Revision } from './key-value.ts';
 import type { Keyspace } from './keyspace.ts';
-import { pullRevisionsMax } from './limits.ts';
+import { pullRevisionsMax, savedResponses } from './limits.ts';
 import {
   makeWatcher,
   type PullResult,
@@ -61,7 +61,7 @@ export class WatchHub {
     this.#nextId += 1;
     const current = this.#keyspace.revision;
     const start = options.startRevision === 0 ? ((current + 1) as Revision) : options.startRevision;
-    const watcher = makeWatcher(id, options, start);
+    const watcher = makeWatcher(id, options, start, current);
     this.#watchers.set(id, watcher);
     this.#index(watcher);
     if (start <= current) this.#markPending(watcher);
@@ -94,6 +94,23 @@ export class WatchHub {
     }
   }
 
+  /**
+   * Must be called before the history is compacted up to `revision`. Reads the events that watchers have had no chance
+   * to pull yet, so that only a watcher that is slow or still reads the past is cancelled, as in etcd.
+   */
+  saveBefore(revision: Revision): void {
+    this.releaseDeferred();
+    for (const watcher of this.#ready) {
+      const { isPending, nextRevision, beganAt } = watcher;
+      if (!isPending || nextRevision <= beganAt || nextRevision < this.#keyspace.compactRevision) continue;
+      while (watcher.nextRevision <= revision && watcher.saved.length < savedResponses.count) {
+        const response = this.#read(watcher, savedResponses.events, savedResponses.bytes);
+        watcher.saved.push({ ...response, more: true });
+        watcher.isPending = true;
+      }
+    }
+  }
+
   /** Makes the watchers ready whose events have all been outside of their `valuesOf`. */
   releaseDeferred(): void {
     if (!this.hasDeferred) return;
@@ -120,17 +137,21 @@ export class WatchHub {
   pull(id: WatcherId, eventsMax: number, bytesMax: number): PullResult {
     assert(eventsMax > 0 && bytesMax > 0, 'room for a response', { eventsMax, bytesMax });
     const watcher = must(this.#watchers.get(id), 'a pulled watcher exists');
+    const saved = watcher.saved.shift();
+    if (saved !== undefined) return saved;
     const { compactRevision } = this.#keyspace;
-    if (watcher.isPending && watcher.nextRevision < compactRevision) {
-      this.cancel(id);
-      return { type: 'cancelled', compactRevision };
-    }
+    if (!watcher.isPending || watcher.nextRevision >= compactRevision) return this.#read(watcher, eventsMax, bytesMax);
+    this.cancel(id);
+    return { type: 'cancelled', compactRevision };
+  }
+
+  #read(watcher: Watcher, eventsMax: number, bytesMax: number): PullResult & { readonly type: 'events' } {
     const room = { events: eventsMax, bytes: bytesMax };
     const events: Event[] = [];
     const fragment = watcher.isPending && this.#collect(watcher, events, room);
     if (watcher.isPending && watcher.nextRevision > this.#keyspace.revision) watcher.isPending = false;
     const through = watcher.isPending ? watcher.nextRevision - 1 : this.#keyspace.revision;
-    assert(through <= this.#keyspace.revision, 'no watcher is ahead of the store', { id, through });
+    assert(through <= this.#keyspace.revision, 'no watcher is ahead of the store', { id: watcher.id, through });
     return { type: 'events', events, throughRevision: through as Revision, fragment, more: watcher.isPending };
   }
 

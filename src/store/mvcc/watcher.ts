@@ -28,6 +28,8 @@ export interface Watcher {
   readonly id: WatcherId;
   readonly options: WatchOptions;
   readonly isSingle: boolean;
+  /** The revision of the store when the watch began. */
+  readonly beganAt: Revision;
   /**
    * All events below this revision were delivered or do not match. If the watcher is not pending, it can be behind the
    * current revision, because the revisions between do not match.
@@ -37,6 +39,8 @@ export interface Watcher {
   nextEvent: number;
   /** True while events wait that may match. */
   isPending: boolean;
+  /** The responses that were read before a compaction, and that the next pulls return. */
+  readonly saved: PullResult[];
 }
 
 /** The result of a pull. All matching events up to `throughRevision` have been delivered. */
@@ -52,8 +56,17 @@ export type PullResult =
     }
   | { readonly type: 'cancelled'; readonly compactRevision: Revision };
 
-export function makeWatcher(id: WatcherId, options: WatchOptions, nextRevision: Revision): Watcher {
-  return { id, options, isSingle: isSingleKey(options.range), nextRevision, nextEvent: 0, isPending: false };
+export function makeWatcher(id: WatcherId, options: WatchOptions, nextRevision: Revision, beganAt: Revision): Watcher {
+  return {
+    id,
+    options,
+    isSingle: isSingleKey(options.range),
+    beganAt,
+    nextRevision,
+    nextEvent: 0,
+    isPending: false,
+    saved: [],
+  };
 }
 
 /** Returns the event in the form that the watcher receives. */

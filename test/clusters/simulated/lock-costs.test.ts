@@ -3,8 +3,8 @@ import { expect, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';
 
 const contests = {
-  lock: (cluster) => cluster.acquireLock('x', { ttlSeconds: 600 }),
-  election: (cluster, index) => cluster.winElection('x', `candidate-${index}`, { ttlSeconds: 600 }),
+  lock: (cluster, _, ttlSeconds = 600) => cluster.acquireLock('x', { ttlSeconds }),
+  election: (cluster, index, ttlSeconds = 600) => cluster.winElection('x', `candidate-${index}`, { ttlSeconds }),
 };
 const handovers = 5;
 
@@ -56,30 +56,30 @@ test.each(Object.keys(contests))('the waiters of a %s cost the same in a queue o
 
 test.each(Object.keys(contests))('a free %s costs three commits, and two in quick succession', async (name) => {
   await using cluster = await start();
-  const once = () => costOf(cluster, async () => (await contests[name](cluster, 0)).release());
+  const single = () => costOf(cluster, async () => (await contests[name](cluster, 0, 5)).release());
   const before = await leasesOf(cluster);
-  expect((await once()).entries).toBe(3);
+  expect((await single()).entries).toBe(3);
   expect(await leasesOf(cluster)).toEqual(before);
   const often = await costOf(cluster, async () => {
-    for (let round = 0; round < 100; round += 1) await (await contests[name](cluster, 0)).release();
+    for (let round = 0; round < 100; round += 1) await (await contests[name](cluster, 0, 5)).release();
   });
-  expect(often.entries).toBeLessThanOrEqual(2 * 100 + 2);
+  expect(often.entries).toBeLessThanOrEqual(2 * 100 + 8);
   expect(await leasesOf(cluster)).toHaveLength(before.length + 1);
   await cluster.sleep(100);
-  expect((await once()).entries).toBe(3);
+  expect((await single()).entries).toBe(3);
 });
 
 test('a lock in quick succession has its own TTL, and a new fence', async () => {
   await using cluster = await start();
   const fences = new Set();
-  for (const ttlSeconds of [5, 5, 5, 60, 60, 60, 5]) {
+  for (const ttlSeconds of [...Array(12).fill(5), ...Array(12).fill(60), 5]) {
     await using lock = await cluster.acquireLock('x', { ttlSeconds });
     const { lease: id } = await cluster.store.get(lock.fence.key);
     const lease = await cluster.store.request({ type: 'leaseTimeToLive', id, withKeys: false }, 'leaseTimeToLive');
     expect(lease.grantedTtlSeconds).toBe(ttlSeconds);
     fences.add(lock.fence.key);
   }
-  expect(fences.size).toBe(7);
+  expect(fences.size).toBe(25);
 });
 
 test('callers get a lock in the order of their calls, at any pace, and take few leases in vain', async () => {
@@ -94,6 +94,29 @@ test('callers get a lock in the order of their calls, at any pace, and take few 
   await Promise.all(callers);
   expect(order).toEqual(callers.map((_, index) => index));
   expect((await leasesOf(cluster)).length - before.length).toBeLessThan(40);
+});
+
+const once = async (cluster, name, ttlSeconds) => (await cluster.acquireLock(name, { ttlSeconds })).release();
+
+test.each([
+  ['attempts at a taken lock', (cluster) => cluster.tryLock('taken', { ttlSeconds: 60 }), 1],
+  [
+    'pairs of locks',
+    (cluster) =>
+      once(cluster, 'a', 60)
+        .then(() => once(cluster, 'b', 60))
+        .then(() => cluster.sleep(100)),
+    0,
+  ],
+  ['locks with alternating TTLs', (cluster, round) => once(cluster, 'a', 59 + (round % 2)), 0],
+  ['locks with a long TTL', (cluster) => once(cluster, 'a', 3_600), 0],
+])('%s leave at most one spare lease behind', async (_, use, left) => {
+  await using cluster = await start();
+  await cluster.acquireLock('taken');
+  const before = await leasesOf(cluster);
+  for (let round = 0; round < 50; round += 1) await use(cluster, round);
+  await cluster.sleep(100);
+  expect(await leasesOf(cluster)).toHaveLength(before.length + left);
 });
 
 test('the signal of a released lock is aborted, also if it is first read afterwards', async () => {
@@ -113,5 +136,7 @@ test('API servers get the events of other keys once a tick', async () => {
   for (let index = 0; index < 300; index += 1) await cluster.store.put('key', 'value');
   const ticks = Math.ceil((cluster.nowMs() - startMs) / 10) + 1;
   expect(ticks).toBeLessThan(200);
-  expect(items).toBeLessThanOrEqual(3 * ticks);
+  expect(items).toBeGreaterThan(ticks);
+  // Three servers get an item in each tick, and a few more when they probe the store.
+  expect(items).toBeLessThan(3.5 * ticks);
 });

@@ -314,6 +314,23 @@ test('beyond the quota puts are refused with noSpace, and deleting and compactin
   expect(mvcc.revision).toBe(4);
 });
 
+test.each([
+  ['of all keys', { previous: true }],
+  ['of one key', { range: singleKey('a'), previous: true }],
+  ['that is deferred', { valuesOf: singleKey('z') }],
+])('a watch %s that is up to date loses nothing to a compaction in the same turn', (_, options) => {
+  const [compacted, kept] = [true, false].map((compacts) => {
+    const mvcc = new Mvcc();
+    const watcher = watch(mvcc, { startRevision: 0, ...options });
+    for (let index = 0; index < 1_200; index += 1) run(mvcc, put(index % 2 === 0 ? 'b' : 'a', String(index)));
+    if (compacts) mvcc.compact(mvcc.revision);
+    run(mvcc, put('a', 'last'));
+    return drain(mvcc, watcher).flat();
+  });
+  expect(kept.length).toBeGreaterThan(600);
+  expect(compacted).toEqual(kept);
+});
+
 test('a watch is announced at once for a key whose value it wants, and for other keys on release', () => {
   const mvcc = new Mvcc();
   const watcher = watch(mvcc, { valuesOf: prefixRange('a'), startRevision: 0 });

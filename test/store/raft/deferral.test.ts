@@ -1,4 +1,4 @@
-/** In a stream of writes, the leader sends once a tick what nobody waits for. */
+/** In a stream of writes, the leader sends each entry at once, but announces commits only once a tick. */
 import { expect, test } from 'vitest';
 import { Group } from './group.ts';
 
@@ -26,18 +26,20 @@ test('a single write reaches every replica at once', () => {
   expect(appliedCounts(group)).toEqual([1, 1, 1]);
 });
 
-test.each([
-  [[1, 2, 3], 2],
-  [[1, 2, 3, 4], 3],
-  [[1, 2, 3, 4, 5], 3],
-])('among %j, a stream commits on %i logs without a tick, and the others have it after one', (voters, quorum) => {
-  const group = groupOf(voters);
+test('in a stream, every log has each write at once, and followers hear of the last commit after one tick', () => {
+  const group = groupOf([1, 2, 3]);
+  let appends = 0;
+  group.filter = ({ type }) => {
+    if (type === 'append') appends += 1;
+    return true;
+  };
   stream(group);
-  expect(group.applied(1)).toEqual(writes);
-  expect(completeLogs(group)).toHaveLength(quorum);
+  expect(completeLogs(group)).toEqual([1, 2, 3]);
+  expect(appliedCounts(group)).toEqual([20, 19, 19]);
+  expect(appends).toBe(2 * (writes.length + 1));
   expect(group.host(1).node.quietTicks()).toBe(0);
   group.tick(1);
-  expect(appliedCounts(group)).toEqual(voters.map(() => writes.length));
+  expect(appliedCounts(group)).toEqual([20, 20, 20]);
 });
 
 test.each([2, 3])('nothing is deferred for follower %i while it forwards writes', (follower) => {
@@ -47,7 +49,7 @@ test.each([2, 3])('nothing is deferred for follower %i while it forwards writes'
   expect(group.applied(follower)).toEqual([...writes, ...writes]);
 });
 
-test('a follower that asks for a read gets the deferred entries at once', () => {
+test('a follower that asks for a read hears of the deferred commit at once', () => {
   const group = groupOf([1, 2, 3]);
   stream(group);
   group.host(3).node.readIndex(1);
@@ -55,18 +57,7 @@ test('a follower that asks for a read gets the deferred entries at once', () => 
   expect(group.applied(3)).toEqual(writes);
 });
 
-test('if the follower in the quorum stalls, the other one takes its place after one tick', () => {
-  const group = groupOf([1, 2, 3]);
-  stream(group);
-  group.isolate(completeLogs(group)[1]);
-  group.propose(1, 'late');
-  expect(group.applied(1)).toEqual(writes);
-  group.tick(1);
-  stream(group);
-  expect(group.applied(1)).toEqual([...writes, 'late', ...writes]);
-});
-
-test('a follower whose entries are deferred can take over the leadership without a tick', () => {
+test('a follower with a deferred commit can take over the leadership without a tick', () => {
   const group = groupOf([1, 2, 3]);
   stream(group);
   group.host(1).node.transferLeadership(3);
