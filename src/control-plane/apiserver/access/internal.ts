@@ -12,3 +12,7 @@ export function isInternal({ credentials }: ApiRequest): boolean {
 export function isSystemComponent({ credentials }: ApiRequest): boolean {
   return credentials.type === 'component' && credentials.user.startsWith('system:');
 }
+
+export function isScheduler({ credentials }: ApiRequest): boolean {
+  return credentials.type === 'component' && credentials.user === 'system:kube-scheduler';
+}

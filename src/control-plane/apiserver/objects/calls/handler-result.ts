@@ -16,6 +16,7 @@ import type { KubeletLogsRequest, KubeletProtocol } from '../../../../kubernetes
 import type { SessionRequest } from '../../../../kubernetes/protocol/session.ts';
 import type { FlowEnd } from '../../../../runtime/actor/flow-runner.ts';
 import type { ActorPath } from '../../../../runtime/actor/protocol.ts';
+import type { CacheEntry } from '../cache/cache-entry.ts';
 import type { Selection } from '../cache/selection.ts';
 import type { Form } from './form.ts';
 
@@ -41,6 +42,8 @@ export interface WatchPlan {
   readonly chunkBytesMax?: number | undefined;
   /** Whether the client is one of the cluster's own actors. */
   readonly isInternal: boolean;
+  /** Whether the client is the cluster's scheduler, whose lists are sent before those of the other actors. */
+  readonly isOfScheduler: boolean;
 }
 
 /** The client receives the stream of an extension API server. */
@@ -117,5 +120,11 @@ export function failureOf(end: Exclude<FlowEnd<never>, { readonly type: 'returne
   return timeout('request did not complete within requested timeout - context deadline exceeded');
 }
 
-/** An event of a watch, or a function that renders it when it is about to be sent. */
-export type Frame = Uint8Array | (() => Uint8Array);
+/** An event of a watch that is rendered when it is about to be sent. */
+export interface LazyFrame {
+  readonly render: () => Uint8Array;
+  /** Set for an object of the initial state, if all watches with the same form render the same bytes for it. */
+  readonly listed?: Pick<CacheEntry, 'key' | 'createRevision'> | undefined;
+}
+
+export type Frame = Uint8Array | LazyFrame;

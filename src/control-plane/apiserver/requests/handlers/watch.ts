@@ -14,7 +14,7 @@ import { badRequest, expired, serviceUnavailable } from '../../../../kubernetes/
 import { watchOptions } from '../../../../kubernetes/http/options.ts';
 import { type WatchEventType, watchFrame } from '../../../../kubernetes/http/watch-frame.ts';
 import { type Flow, sleep } from '../../../../runtime/actor/flow.ts';
-import { isInternal } from '../../access/internal.ts';
+import { isInternal, isScheduler } from '../../access/internal.ts';
 import { requireCache } from '../../objects/cache/abandoned-cache.ts';
 import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import { parseResourceVersion } from '../../objects/cache/revision-text.ts';
@@ -129,6 +129,7 @@ function planOf(
     isRefused: false,
     chunkBytesMax: call.request.replyBytesMax,
     isInternal: isInternal(call.request),
+    isOfScheduler: isScheduler(call.request),
   };
   if (since === null) {
     const isReported = options.sendInitialEvents === true && options.allowWatchBookmarks;
@@ -178,11 +179,12 @@ export function errorFrame(error: StatusError): Uint8Array {
 }
 
 /** Returns a frame that is made when it is sent, so that a client that does not read has no copy of the objects. */
-function lazyFrame(form: Form, type: WatchEventType, render: () => Uint8Array): Frame {
-  if (form.served.custom === null && form.output !== 'table') return () => watchFrame(type, render());
+function lazyFrame(form: Form, type: WatchEventType, render: () => Uint8Array, listed?: CacheEntry): Frame {
+  if (form.served.custom === null && form.output !== 'table')
+    return { render: () => watchFrame(type, render()), listed };
   // The form of a custom object depends on its definition and its webhook at this moment.
   const object = render();
-  return () => watchFrame(type, object);
+  return { render: () => watchFrame(type, object) };
 }
 
 function stateFrames(
@@ -194,7 +196,7 @@ function stateFrames(
   const later = formOfLaterEvents(form);
   environment.cache.scan(form.served.stored, selection, null, (entry: CacheEntry) => {
     const own = frames.length === 0 ? form : later;
-    frames.push(lazyFrame(own, 'ADDED', () => rendered(environment, own, entry.bytes)));
+    frames.push(lazyFrame(own, 'ADDED', () => rendered(environment, own, entry.bytes), entry));
     return true;
   });
   if (endsWithBookmark) frames.push(bookmarkFrame({ form, blank }, revision, true));

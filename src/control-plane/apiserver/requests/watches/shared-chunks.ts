@@ -6,6 +6,8 @@
 import { must } from '../../../../base/assert.ts';
 import { transientConcat } from '../../../../base/transient-bytes.ts';
 import type { ApiStreamItem } from '../../../../kubernetes/protocol/apiserver.ts';
+import type { Form } from '../../objects/calls/form.ts';
+import type { Frame } from '../../objects/calls/handler-result.ts';
 
 interface Chunk {
   readonly frames: readonly Uint8Array[];
@@ -15,6 +17,19 @@ interface Chunk {
 export class SharedChunks {
   /** The last chunk that begins with a frame. */
   readonly #byFirst = new Map<Uint8Array, Chunk>();
+  /** The frames of listed objects, by the key of their form. */
+  readonly #listed = new Map<string, Map<object, Uint8Array>>();
+
+  /** Returns the bytes of a frame. An object of a list is rendered once for all watchers with the same form. */
+  bytesOf(frame: Frame, { key }: Form): Uint8Array {
+    if (ArrayBuffer.isView(frame)) return frame;
+    const { listed, render } = frame;
+    if (listed === undefined) return render();
+    const rendered = this.#listed.get(key) ?? new Map<object, Uint8Array>();
+    const bytes = rendered.get(listed) ?? render();
+    this.#listed.set(key, rendered.set(listed, bytes));
+    return bytes;
+  }
 
   /** Joins frames to one item. Returns the same item for the same frames. */
   of(frames: readonly Uint8Array[]): ApiStreamItem {

@@ -9,6 +9,7 @@
  */
 
 import { assert, must } from '../../../../base/assert.ts';
+import { groupBy } from '../../../../base/group-by.ts';
 import { StatusError } from '../../../../kubernetes/api/status.ts';
 import type { WatchEventType } from '../../../../kubernetes/http/watch-frame.ts';
 import type { Effect } from '../../../../runtime/actor/effect.ts';
@@ -27,6 +28,7 @@ import { converting } from '../../objects/webhooks/converting.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { errorFrame, eventTypeFor, selectedFrame } from '../handlers/watch.ts';
 import type { OpenRequest } from '../metrics/request-metrics.ts';
+import { listStops } from './long-lists.ts';
 import { SharedChunks } from './shared-chunks.ts';
 import { Watcher } from './watcher.ts';
 
@@ -123,9 +125,10 @@ export class WatchHub {
     const effects: Effect[] = this.#held.size === 0 ? [] : this.#convertHeld();
     if (this.#touched.size === 0) return effects;
     const chunks = new SharedChunks();
+    const stops = listStops(this.#touched);
     let flushed: (readonly Effect[])[] = [];
     for (const watcher of this.#touched) {
-      const { effects: sent, isOver } = watcher.flush(chunks);
+      const { effects: sent, isOver } = watcher.flush(chunks, stops.get(watcher));
       flushed.push(sent);
       if (isOver) this.detach(watcher.stream);
       else if (!watcher.isPaced) this.#touched.delete(watcher);
@@ -135,7 +138,9 @@ export class WatchHub {
     // The first effects of all watchers come first, then the second ones. So equal items follow each other.
     for (let index = 0; flushed.length > 0; index += 1) {
       flushed = flushed.filter(({ length }) => length > index);
-      for (const sent of flushed) effects.push(sent[index] as Effect);
+      const round = flushed.map((sent) => sent[index] as Effect);
+      const equals = stops.size === 0 ? [round] : groupBy(round, (sent) => sent.type === 'emit' && sent.body).values();
+      for (const equal of equals) for (const sent of equal) effects.push(sent);
     }
     return effects;
   }

@@ -12,18 +12,30 @@ import type { Effect } from '../../../../runtime/actor/effect.ts';
 import type { StreamId } from '../../../../runtime/actor/input.ts';
 import type { CacheEvent } from '../../objects/cache/watch-cache.ts';
 import { bookmarkFrame, type Form, formOfLaterEvents } from '../../objects/calls/form.ts';
-import { type Frame, jsonContentType, type WatchPlan } from '../../objects/calls/handler-result.ts';
+import { type Frame, jsonContentType, type LazyFrame, type WatchPlan } from '../../objects/calls/handler-result.ts';
 import { chunkBytesMax, watchQueueBytesMax, watchQueueEventsMax } from '../../objects/limits.ts';
 import type { OpenRequest } from '../metrics/request-metrics.ts';
 import { SharedChunks } from './shared-chunks.ts';
 
-/** The maximum number of sent frames in the queue; see `#forgetSent`. */
-const sentFramesMax = 256;
+/** Fewer sent frames stay in the queue while others wait; see `#forgetSent`. */
+const forgottenFramesMin = 256;
 /**
  * The number of chunks of initial state that a watch sends in one turn of the actor. Without this limit, a newly
  * elected controller manager, which opens many watches at once, would hold up all other requests.
  */
 const initialChunksMax = 2;
+/** A list of one of the cluster's own actors is long if it has this many objects; see long-lists.ts. */
+const longListFramesMin = 256;
+/** A long list waits for others in one flush for this many of its objects, which is about twice as long as it takes. */
+const framesPerWait = 16;
+/** One in 2^5 objects ends a chunk, so long lists that differ in a few objects have equal chunks again after them. */
+const chunkEndBits = 5;
+
+interface Flushed {
+  readonly effects: readonly Effect[];
+  /** The stream has ended. */
+  readonly isOver: boolean;
+}
 
 export class Watcher {
   readonly stream: StreamId;
@@ -43,6 +55,9 @@ export class Watcher {
   #sent = 0;
   /** The number of frames in the queue that belong to the initial state. */
   #initial: number;
+  readonly #isLongList: boolean;
+  /** The number of flushes in which the list may still wait for others. */
+  #waitsLeft: number;
   #liveBytes = 0;
   #hasOverflowed = false;
   /** The revision of the last event or bookmark in the queue. */
@@ -59,6 +74,8 @@ export class Watcher {
     this.#window = credit;
     this.#queue = [...frames];
     this.#initial = frames.length;
+    this.#isLongList = plan.isInternal && frames.length >= longListFramesMin;
+    this.#waitsLeft = Math.ceil(frames.length / framesPerWait);
     this.#revision = plan.revision;
   }
 
@@ -93,6 +110,11 @@ export class Watcher {
   /** True if the rest of the initial state waits for the next turn, and not for the client. */
   get isPaced(): boolean {
     return this.#canSend && this.#sent < this.#initial;
+  }
+
+  /** The key of the next object, if it belongs to a long list and the client is ready for it. */
+  get listedKey(): string | undefined {
+    return this.#isLongList && this.isPaced ? listedOf(this.#queue[this.#sent] as Frame)?.key : undefined;
   }
 
   get #canSend(): boolean {
@@ -134,8 +156,8 @@ export class Watcher {
     return true;
   }
 
-  /** Sends waiting frames, as far as the client has credit. `isOver`: the stream has ended. */
-  flush(chunks = new SharedChunks()): { readonly effects: readonly Effect[]; readonly isOver: boolean } {
+  /** Sends waiting frames, as far as the client has credit. A long list waits when it has reached the key `until`. */
+  flush(chunks = new SharedChunks(), until?: string): Flushed {
     const effects: Effect[] = [];
     if (this.#hasOverflowed) {
       effects.push({ type: 'end', stream: this.stream, reason: 'overflow' });
@@ -148,7 +170,8 @@ export class Watcher {
     }
     for (let count = 0; this.#canSend && this.#sent < this.#queue.length; count += 1) {
       if (count >= initialChunksMax && this.isPaced) break;
-      const next = this.#nextFrames();
+      if (this.#waitsAt(until)) break;
+      const next = this.#nextFrames(chunks);
       this.#isAnnounced = typeof next === 'number';
       this.#emit(
         effects,
@@ -162,12 +185,20 @@ export class Watcher {
     return { effects, isOver: true };
   }
 
+  #waitsAt(until: string | undefined): boolean {
+    const key = this.listedKey;
+    if (until === undefined || key === undefined || key < until || this.#waitsLeft === 0) return false;
+    this.#waitsLeft -= 1;
+    return true;
+  }
+
   /**
-   * Removes sent frames from the queue. If other frames wait, they have to be copied, so this happens only when many
-   * have been sent.
+   * Removes sent frames from the queue. If other frames wait, they have to be copied, so this happens only when at least
+   * as many have been sent.
    */
   #forgetSent(): void {
-    if (this.#sent < this.#queue.length && this.#sent < sentFramesMax) return;
+    const waiting = this.#queue.length - this.#sent;
+    if (waiting > 0 && this.#sent < Math.max(forgottenFramesMin, waiting)) return;
     this.#queue.splice(0, this.#sent);
     this.#initial = Math.max(0, this.#initial - this.#sent);
     this.#sent = 0;
@@ -177,18 +208,19 @@ export class Watcher {
    * Takes frames up to the size of one stream item. A larger frame is an item of its own. If it has to be announced
    * first, returns its size.
    */
-  #nextFrames(): readonly Uint8Array[] | number {
+  #nextFrames(chunks: SharedChunks): readonly Uint8Array[] | number {
     const parts: Uint8Array[] = [];
     let bytes = 0;
     while (this.#sent < this.#queue.length) {
       const queued = this.#queue[this.#sent] as Frame;
-      const frame = typeof queued === 'function' ? queued() : queued;
+      const frame = chunks.bytesOf(queued, this.plan.form);
       if (parts.length > 0 && bytes + frame.length > chunkBytesMax) break;
       if (!this.#isAnnounced && frame.length > (this.plan.chunkBytesMax ?? Infinity)) return frame.length;
       if (this.#sent >= this.#initial) this.#liveBytes -= frame.length;
       parts.push(frame);
       bytes += frame.length;
       this.#sent += 1;
+      if (this.#isLongList && endsChunk(queued)) break;
     }
     this.counted.sent(parts.length);
     return parts;
@@ -198,4 +230,13 @@ export class Watcher {
     this.#credit -= 1;
     effects.push({ type: 'emit', stream: this.stream, body });
   }
+}
+
+function listedOf(frame: Frame): LazyFrame['listed'] {
+  return ArrayBuffer.isView(frame) ? undefined : frame.listed;
+}
+
+function endsChunk(frame: Frame): boolean {
+  const listed = listedOf(frame);
+  return listed !== undefined && Math.imul(listed.createRevision, 0x9e3779b1) >>> (32 - chunkEndBits) === 0;
 }
