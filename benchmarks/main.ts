@@ -17,7 +17,7 @@ import { benchPodConnections } from './pod-connections.ts';
 import { benchPodsAgain } from './pods.ts';
 import { benchPostgres, benchPostgresMemory } from './postgres.ts';
 import { benchRedis } from './redis.ts';
-import { benchIdleNodes, benchPodCost, benchScale } from './scale.ts';
+import { benchIdleNodes, benchManyPods, benchPodCost, benchScale } from './scale.ts';
 import { benchSimulatedPods, benchSimulatedPodsMemory } from './simulated-pods.ts';
 import { benchSimulation } from './simulation.ts';
 import { benchStartup, benchStartupOfCommand, benchWithoutKubernetes } from './startup.ts';
@@ -54,6 +54,8 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
 const onRequest: typeof benchmarks = {
   loads: benchLoads,
   scale: benchScale,
+  'many-pods': () => benchManyPods(1),
+  'many-deployments': () => benchManyPods(500),
   'memory-plateau': benchMemoryPlateau,
   'simulated-pods-memory': benchSimulatedPodsMemory,
   postgres: benchPostgres,

@@ -14,20 +14,25 @@ const scenarios: readonly ScaleScenario[] = [
 ];
 
 export async function benchScale(): Promise<Figure[]> {
-  const base = process.env['BENCH_BASE'];
-  const figures = scenarios.flatMap((scenario) => {
-    const own = measure('.', scenario);
-    const former = base === undefined ? null : measure(base, scenario);
-    return own.map((figure) => {
-      const other = former?.find(({ name }) => name === figure.name)?.value.toFixed(1) ?? 'not reached';
-      return {
-        ...figure,
-        name: `${scenario.nodes} nodes: ${figure.name}`,
-        ...(former && { note: `base: ${other}` }),
-      };
-    });
-  });
+  const figures = scenarios.flatMap((scenario) => besideBase(`${scenario.nodes} nodes`, scenario));
   return [...figures, ...growthOf(figures)];
+}
+
+/** Starts 50,000 pods on 5,000 nodes in five steps, which show whether a pod costs more later, and kills the leader. */
+export async function benchManyPods(deployments: number): Promise<Figure[]> {
+  const pods = [10_000, 20_000, 30_000, 40_000, 50_000];
+  const title = deployments === 1 ? 'one Deployment' : `${deployments} Deployments`;
+  return besideBase(title, { nodes: 5_000, pods, deployments, failsOver: true });
+}
+
+function besideBase(title: string, scenario: ScaleScenario): Figure[] {
+  const base = process.env['BENCH_BASE'];
+  const own = measure('.', scenario);
+  const former = base === undefined ? null : measure(base, scenario);
+  return own.map((figure) => {
+    const other = former?.find(({ name }) => name === figure.name)?.value.toFixed(1) ?? 'not reached';
+    return { ...figure, name: `${title}: ${figure.name}`, ...(former && { note: `base: ${other}` }) };
+  });
 }
 
 /** Measures the CPU time of a pod with three masters, from the creation of its Deployment until all pods are ready. */
