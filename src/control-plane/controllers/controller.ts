@@ -72,6 +72,8 @@ export interface Cache<T extends KubeObject = KubeObject> {
   /** `key` is `namespace/name`, or the name at cluster scope. */
   get(key: string): T | undefined;
   by(index: string, value: string): readonly T[];
+  /** Returns the number of objects that `by` would return, without reading them. */
+  count(index: string, value: string): number;
   values(): Iterable<T>;
   readonly size: number;
 }

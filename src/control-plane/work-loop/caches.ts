@@ -241,6 +241,10 @@ class InformerCache implements Cache {
     return found;
   }
 
+  count(index: string, value: string): number {
+    return this.#informer.indexer.count(index, value);
+  }
+
   values(): Iterable<KubeObject> {
     this.#reads.objects += this.size;
     return this.#informer.indexer.values();

@@ -45,6 +45,11 @@ export class Indexer<T extends KubeObject = KubeObject> {
     return [...(must(this.#indexes.get(name), `no index ${name}`).found.get(value)?.values() ?? [])];
   }
 
+  /** Returns the number of objects that `by` would return, in constant time. */
+  count(name: string, value: string): number {
+    return must(this.#indexes.get(name), `no index ${name}`).found.get(value)?.size ?? 0;
+  }
+
   /** Returns the values of the index `name` that have objects. */
   valuesOf(name: string): readonly string[] {
     return [...must(this.#indexes.get(name), `no index ${name}`).found.keys()];

@@ -55,7 +55,7 @@ function observeUnusedClass(
 ): KubeObject | null {
   const found = classes.get(name);
   if (found === undefined || !isBeingDeleted(found) || !hasFinalizer(found, classFinalizer)) return null;
-  return volumes.by(classIndex, name).length + claims.by(classIndex, name).length === 0 ? found : null;
+  return volumes.count(classIndex, name) + claims.count(classIndex, name) === 0 ? found : null;
 }
 
 function releaseClass(unused: KubeObject): Plan {

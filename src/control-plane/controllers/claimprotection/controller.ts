@@ -34,7 +34,7 @@ export const claimProtectionController: Controller<ClaimProtectionKinds, ClaimPr
   dynamic: {
     groupsOf: anyChangeOf('claims'),
     watches({ claims }) {
-      if (claims === undefined || claims.by(goingIndex, going).length === 0) return {};
+      if (claims === undefined || claims.count(goingIndex, going) === 0) return {};
       return {
         pods: { resource: podResource, output: 'object', indexes: { [podIndex]: byClaim }, keep: withClaimsOnly },
       };

@@ -154,7 +154,7 @@ export class Graph {
     for (const reference of ownerReferencesOf(old)) {
       this.#addWaitingOwner(old, reference, caches, keys);
       const { uid } = reference;
-      if (this.#deleted.has(uid) && this.#dependents(uid, caches).length === 0) this.#deleted.delete(uid);
+      if (this.#deleted.has(uid) && !this.#hasDependents(uid, caches)) this.#deleted.delete(uid);
     }
     return [...keys];
   }
@@ -185,7 +185,7 @@ export class Graph {
     for (const { uid } of sidesOf({ old, object }).flatMap(ownerReferencesOf)) {
       const names = this.#customDependents.get(uid) ?? new Set();
       const isPresent = object !== null && ownerReferencesOf(object).some((reference) => reference.uid === uid);
-      if (isPresent || (caches[cache]?.by(ownerIndex, uid).length ?? 0) > 0) names.add(cache);
+      if (isPresent || (caches[cache]?.count(ownerIndex, uid) ?? 0) > 0) names.add(cache);
       else names.delete(cache);
       if (names.size > 0) this.#customDependents.set(uid, names);
       else this.#customDependents.delete(uid);
@@ -261,11 +261,22 @@ export class Graph {
 
   #dependents(uid: string, caches: Caches<GarbageKinds>): { info: ServedResource; object: KubeObject }[] {
     const found: { info: ServedResource; object: KubeObject }[] = [];
-    const custom = [...(this.#customDependents.get(uid) ?? [])].flatMap((name) => this.#custom.get(name) ?? []);
-    for (const info of [...this.#extendedByCache.values(), ...this.#builtIn.values(), ...custom]) {
-      for (const object of cacheOf(caches, info)?.by(ownerIndex, uid) ?? []) found.push({ info, object });
+    for (const info of this.#dependentKinds(uid)) {
+      const cache = cacheOf(caches, info);
+      if (cache === undefined || cache.size === 0) continue;
+      for (const object of cache.by(ownerIndex, uid)) found.push({ info, object });
     }
     return found;
+  }
+
+  #hasDependents(uid: string, caches: Caches<GarbageKinds>): boolean {
+    return this.#dependentKinds(uid).some((info) => (cacheOf(caches, info)?.count(ownerIndex, uid) ?? 0) > 0);
+  }
+
+  /** Returns the resources that may have dependents of an owner. */
+  #dependentKinds(uid: string): readonly ServedResource[] {
+    const custom = [...(this.#customDependents.get(uid) ?? [])].flatMap((name) => this.#custom.get(name) ?? []);
+    return [...this.#extendedByCache.values(), ...this.#builtIn.values(), ...custom];
   }
 
   /**

@@ -25,14 +25,14 @@ export function allocateRange(
   network: string = defaultPodNetwork,
 ): string | null {
   const known = memory.rangeOf(nameOf(node));
-  if (known !== undefined && nodes.by(rangeIndex, known).length === 0) return known;
+  if (known !== undefined && nodes.count(rangeIndex, known) === 0) return known;
   const networks = podNetworksOf(network);
   const count = networks.length * rangesPerNetwork;
   for (let tried = 0; tried < count; tried += 1) {
     const index = memory.nextRange;
     memory.nextRange = (index + 1) % count;
     const range = `${networks[Math.floor(index / rangesPerNetwork)]}.${index % rangesPerNetwork}.0/24`;
-    if (nodes.by(rangeIndex, range).length > 0 || nodes.get(memory.holderOf(range) ?? '') !== undefined) continue;
+    if (nodes.count(rangeIndex, range) > 0 || nodes.get(memory.holderOf(range) ?? '') !== undefined) continue;
     memory.noteRange(nameOf(node), range);
     return range;
   }

@@ -25,7 +25,7 @@ export function podGcKeys(change: CacheChange<PodGcKinds>, caches: Caches<PodGcK
   const node = pod.spec.nodeName ?? '';
   if (node === '' && isBeingDeleted(pod)) keys.push('unscheduled');
   if (node !== '' && caches.nodes.get(node) === undefined) keys.push(`node ${node}`);
-  if (isFinished(pod) && caches.pods.by('finished', 'finished').length > finishedPodsMax) keys.push('finished');
+  if (isFinished(pod) && caches.pods.count('finished', 'finished') > finishedPodsMax) keys.push('finished');
   return keys;
 }
 
