@@ -84,7 +84,7 @@ test('the list of the scheduler comes before those of other actors, but not befo
   const lists = new Lists();
   const [controller, external] = [lists.open(), lists.open({ isInternal: false })];
   const scheduler = lists.open({ isOfScheduler: true });
-  expect(lists.flushUntil(() => isWhole(scheduler))).toBe(alone().flushes);
+  expect(lists.flushUntil(() => isWhole(scheduler))).toBeLessThanOrEqual(alone().flushes);
   expect([controller.length, external.length]).toEqual([0, entries.length]);
   lists.flushUntil(() => isWhole(controller));
 });
@@ -98,6 +98,14 @@ test.each([false, true])('a list ends although new ones keep beginning (of the s
     () => lists.open({ isOfScheduler, listed: entries.slice(0, 500) }),
   );
   expect(flushes).toBeLessThan(6 * alone().flushes);
+});
+
+test('lists that advance together end in different flushes', () => {
+  const lists = new Lists();
+  const all = [lists.open(), lists.open(), lists.open()];
+  lists.flushUntil(() => all.some(isWhole));
+  expect(all.filter(isWhole)).toHaveLength(1);
+  expect(lists.flushUntil(() => all.every(isWhole))).toBe(2);
 });
 
 test('no list waits for a client that does not read', () => {

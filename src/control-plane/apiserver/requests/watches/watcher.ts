@@ -31,6 +31,9 @@ const framesPerWait = 16;
 /** One in 2^5 objects ends a chunk, so long lists that differ in a few objects have equal chunks again after them. */
 const chunkEndBits = 5;
 
+/** Stands for the last frame of a list. It is greater than all keys. */
+export const listEnd = '\uffff';
+
 interface Flushed {
   readonly effects: readonly Effect[];
   /** The stream has ended. */
@@ -112,9 +115,14 @@ export class Watcher {
     return this.#canSend && this.#sent < this.#initial;
   }
 
-  /** The key of the next object, if it belongs to a long list and the client is ready for it. */
+  /** The key of the next object or `listEnd`, if this is a long list and the client is ready for more. */
   get listedKey(): string | undefined {
-    return this.#isLongList && this.isPaced ? listedOf(this.#queue[this.#sent] as Frame)?.key : undefined;
+    if (!this.#isLongList || !this.isPaced) return undefined;
+    return this.#isAtListEnd ? listEnd : listedOf(this.#queue[this.#sent] as Frame)?.key;
+  }
+
+  get #isAtListEnd(): boolean {
+    return this.#sent === this.#initial - 1;
   }
 
   get #canSend(): boolean {
@@ -220,7 +228,7 @@ export class Watcher {
       parts.push(frame);
       bytes += frame.length;
       this.#sent += 1;
-      if (this.#isLongList && endsChunk(queued)) break;
+      if (this.#isLongList && (this.#isAtListEnd || endsChunk(queued))) break;
     }
     this.counted.sent(parts.length);
     return parts;
