@@ -25,11 +25,19 @@ export type NameSource = (base: string) => string;
  */
 export function unusedNames(objects: readonly KubeObject[], random: Random): NameSource {
   let taken: Set<string> | undefined;
-  return (base) => {
+  return freeNames((name) => {
     taken ??= new Set(objects.map(nameOf));
+    return taken.has(name);
+  }, random);
+}
+
+/** Generates names that differ from each other and are not taken. */
+export function freeNames(isTaken: (name: string) => boolean, random: Random): NameSource {
+  const given = new Set<string>();
+  return (base) => {
     let name = generatedName(base, random);
-    while (taken.has(name)) name = generatedName(base, random);
-    taken.add(name);
+    while (given.has(name) || isTaken(name)) name = generatedName(base, random);
+    given.add(name);
     return name;
   };
 }

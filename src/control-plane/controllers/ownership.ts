@@ -32,11 +32,19 @@ export interface Claim<T extends KubeObject> {
 export const controllerIndex = 'controller';
 export const orphanIndex = 'orphans';
 
-/** Sorts the objects in `cache` into owned, to adopt and to release. An owner that is being deleted adopts nothing. */
-export function claim<T extends KubeObject>(owner: KubeObject, selector: LabelSelector, cache: Cache<T>): Claim<T> {
+/**
+ * Sorts the objects in `cache` into owned, to adopt and to release. An owner that is being deleted adopts nothing.
+ * `index` finds objects by the uid of their controller.
+ */
+export function claim<T extends KubeObject>(
+  owner: KubeObject,
+  selector: LabelSelector,
+  cache: Cache<T>,
+  index: string = controllerIndex,
+): Claim<T> {
   const owned: T[] = [];
   const released: T[] = [];
-  for (const object of cache.by(controllerIndex, owner.metadata.uid ?? '')) {
+  for (const object of cache.by(index, owner.metadata.uid ?? '')) {
     if (matchesLabels(selector, labelsOf(object))) owned.push(object);
     else if (!isBeingDeleted(owner)) released.push(object);
   }

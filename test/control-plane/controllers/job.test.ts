@@ -205,6 +205,26 @@ test('failed pods are replaced with exponential backoff, which a success resets'
   ]);
 });
 
+test('pods that have succeeded and are counted are read only after a failure, and keep their names', () => {
+  const own = { 'batch.kubernetes.io/controller-uid': 'job' };
+  const subject = job({ selector: { matchLabels: own } }, { succeeded: 1 });
+  const counted = (name: string, status: PodStatus, labels: object = own): Pod =>
+    owned(name, { status, metadata: { labels: { ...labels }, finalizers: [] } });
+  const claimed = (...pods: Pod[]): string[] => {
+    const observed = controller.observe('default/web', caches(controller, { jobs: [subject], pods }));
+    const { owned = [], released = [] } = observed?.type === 'job' ? observed.claim : {};
+    return [...owned, ...released].map(({ metadata }) => metadata.name ?? '');
+  };
+  const success = counted('success', ended('Succeeded', 0));
+  expect(claimed(success, counted('relabelled', ended('Succeeded', 0), {}))).toEqual(['relabelled']);
+  expect(claimed(success, counted('failure', ended('Failed')))).toEqual(['success', 'failure']);
+  const namesOf = (pods: readonly Pod[]) =>
+    createdOf(reconcile(subject, pods), 'pods').map(({ metadata }) => metadata.name ?? '');
+  // The same random numbers give the same names first.
+  const taken = namesOf([]);
+  expect(new Set([...taken, ...namesOf(taken.map((name) => counted(name, ended('Succeeded', 0))))]).size).toBe(4);
+});
+
 test('an ignored failure is not counted, and its pod loses the finalizer', () => {
   const podFailurePolicy = { rules: [{ action: 'Ignore' as const, onPodConditions: [{ type: 'DisruptionTarget' }] }] };
   const lost = failed('a', { status: { phase: 'Failed', conditions: [{ type: 'DisruptionTarget', status: 'True' }] } });

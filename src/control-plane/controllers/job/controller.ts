@@ -7,7 +7,7 @@ import type { Controller } from '../controller.ts';
 import { namespaceIndex } from '../owner-keys.ts';
 import { controllerIndex, orphanIndex } from '../ownership.ts';
 import { jobResource, podResource } from '../resources.ts';
-import { type JobKinds, jobKeys, observeJobKey } from './keys.ts';
+import { type JobKinds, jobKeys, observeJobKey, unsettledByControllerUid, unsettledIndex } from './keys.ts';
 import { type JobObserved, type JobTiming, reconcileJobKey } from './reconcile.ts';
 
 export function jobController(timing: JobTiming): Controller<JobKinds, JobObserved> {
@@ -18,7 +18,11 @@ export function jobController(timing: JobTiming): Controller<JobKinds, JobObserv
       pods: {
         resource: podResource,
         output: 'object',
-        indexes: { [controllerIndex]: byControllerUid, [orphanIndex]: orphansByNamespace },
+        indexes: {
+          [controllerIndex]: byControllerUid,
+          [orphanIndex]: orphansByNamespace,
+          [unsettledIndex]: unsettledByControllerUid,
+        },
       },
     },
     remember: () => null,

@@ -3,15 +3,21 @@
  * the facts for each key.
  */
 
-import { controllerOf, namespaceOf, objectKey, uidOf } from '../../../kubernetes/api/object-meta.ts';
-import { compileLabelSelector, type LabelSelector } from '../../../kubernetes/api/selectors/label-selector.ts';
+import { byControllerUid, type IndexFunction } from '../../../kubernetes/api/object-index.ts';
+import { controllerOf, labelsOf, namespaceOf, objectKey, uidOf } from '../../../kubernetes/api/object-meta.ts';
+import {
+  compileLabelSelector,
+  formatLabelSelector,
+  type LabelSelector,
+} from '../../../kubernetes/api/selectors/label-selector.ts';
+import { uidLabel } from '../../../kubernetes/kinds/job/defaults.ts';
 import type { Job } from '../../../kubernetes/kinds/job/types.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
-import { type CacheChange, type Caches, sidesOf } from '../controller.ts';
+import { type Cache, type CacheChange, type Caches, sidesOf } from '../controller.ts';
 import { ownerKeys } from '../owner-keys.ts';
 import { claim, controllerIndex } from '../ownership.ts';
-import { isTracked } from './pods.ts';
-import type { JobObserved } from './reconcile.ts';
+import { hasFailed, hasSucceeded, isTracked } from './pods.ts';
+import type { JobObserved, JobPods } from './reconcile.ts';
 
 export interface JobKinds {
   readonly jobs: Job;
@@ -42,7 +48,32 @@ export function observeJobKey(key: string, caches: Caches<JobKinds>): JobObserve
     return { type: 'leftOver', pod };
   }
   const job = caches.jobs.get(key);
-  return job === undefined ? null : { type: 'job', job, claim: claim(job, selectorOf(job), caches.pods) };
+  return job === undefined ? null : { type: 'job', job, ...podsOf(job, caches.pods) };
+}
+
+/** The index of pods by their controller, without those that are settled. */
+export const unsettledIndex = 'unsettled';
+
+export const unsettledByControllerUid: IndexFunction<Pod> = (pod) => (isSettled(pod) ? [] : byControllerUid(pod));
+
+/** Tells whether a pod has succeeded, has been counted, and matches the selector that is generated for its Job. */
+function isSettled(pod: Pod): boolean {
+  return hasSucceeded(pod) && !isTracked(pod) && labelsOf(pod)[uidLabel] === controllerOf(pod)?.uid;
+}
+
+/**
+ * Leaves out the settled pods if nothing depends on them, so that a Job with many completions does not slow down as it
+ * advances. They matter after a failure, whose back-off a success cancels, and with a manual selector.
+ */
+function podsOf(job: Job, pods: Cache<Pod>): JobPods {
+  const selector = selectorOf(job);
+  const isNameTaken = (name: string): boolean => pods.get(`${namespaceOf(job)}/${name}`) !== undefined;
+  if (formatLabelSelector(selector) === `${uidLabel}=${uidOf(job)}`) {
+    const unsettled = claim(job, selector, pods, unsettledIndex);
+    const hasFailure = [...unsettled.owned, ...unsettled.adopted].some((pod) => hasFailed(job, pod));
+    if (!hasFailure) return { claim: unsettled, isNameTaken };
+  }
+  return { claim: claim(job, selector, pods), isNameTaken };
 }
 
 function ownerOf(pod: Pod, caches: Caches<JobKinds>): Job | undefined {

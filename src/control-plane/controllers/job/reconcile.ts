@@ -12,7 +12,7 @@ import { type Condition, isConditionTrue } from '../../../kubernetes/kinds/condi
 import type { Job } from '../../../kubernetes/kinds/job/types.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ReconcileContext } from '../controller.ts';
-import { type NameSource, unusedNames } from '../generated-name.ts';
+import { freeNames, type NameSource } from '../generated-name.ts';
 import { type Claim, claimWrites } from '../ownership.ts';
 import {
   type ApiCall,
@@ -44,8 +44,14 @@ import {
 import { isSameStatus, jobStatus } from './status.ts';
 import { failuresWith, type Tally, tallyOf } from './tally.ts';
 
+export interface JobPods {
+  /** May lack pods that have succeeded and have been counted. */
+  readonly claim: Claim<Pod>;
+  readonly isNameTaken: (name: string) => boolean;
+}
+
 export type JobObserved =
-  | { readonly type: 'job'; readonly job: Job; readonly claim: Claim<Pod> }
+  | ({ readonly type: 'job'; readonly job: Job } & JobPods)
   /** A pod with the tracking finalizer whose Job is gone. */
   | { readonly type: 'leftOver'; readonly pod: Pod };
 
@@ -58,7 +64,7 @@ export interface JobTiming {
 const ownManager = 'kubernetes.io/job-controller';
 
 export function reconcileJobKey(observed: JobObserved, context: ReconcileContext, timing: JobTiming): Plan {
-  if (observed.type === 'job') return reconcileJob(observed.job, observed.claim, context, timing);
+  if (observed.type === 'job') return reconcileJob(observed.job, observed, context, timing);
   const { pod } = observed;
   const { name = '', uid = '' } = controllerOf(pod) ?? {};
   // A Job may be adopting the orphan.
@@ -66,7 +72,12 @@ export function reconcileJobKey(observed: JobObserved, context: ReconcileContext
   return plan([[mustBeAbsent(jobResource, namespaceOf(pod), name, uid)], [untrack(pod)]]);
 }
 
-function reconcileJob(job: Job, claimed: Claim<Pod>, context: ReconcileContext, timing: JobTiming): Plan {
+function reconcileJob(
+  job: Job,
+  { claim: claimed, isNameTaken }: JobPods,
+  context: ReconcileContext,
+  timing: JobTiming,
+): Plan {
   const { managedBy = ownManager } = job.spec;
   if (managedBy !== ownManager) return nothingToDo;
   const pods = [...claimed.owned, ...claimed.adopted];
@@ -82,7 +93,7 @@ function reconcileJob(job: Job, claimed: Claim<Pod>, context: ReconcileContext, 
   const conditions = conditionsOf(job, target, context);
   const status = jobStatus(job, { view, tally, conditions, target, wallMs });
   const isSame = isSameStatus(job.status, status);
-  const nameFrom = unusedNames(pods, context.random);
+  const nameFrom = freeNames(isNameTaken, context.random);
   const made = change.creations.map((index) => podOf(job, index, counted, nameFrom));
   const claims = claimWrites(job, podResource, claimed, [trackingFinalizer]);
   const groups: readonly (readonly ApiCall[])[] = [

@@ -12,7 +12,7 @@ import { setPodTemplateDefaults } from '../pod/defaults.ts';
 import { inheritLabels } from '../template-owner.ts';
 import type { Job, JobSpec } from './types.ts';
 
-const uidLabel = 'batch.kubernetes.io/controller-uid';
+export const uidLabel = 'batch.kubernetes.io/controller-uid';
 const nameLabel = 'batch.kubernetes.io/job-name';
 /** The names of both labels before Kubernetes 1.27. Older clients still use them in selectors. */
 const formerUidLabel = 'controller-uid';
