@@ -3,7 +3,7 @@
  * its change.
  */
 
-import { labelsOf, namespaceOf, objectKey } from '../../../kubernetes/api/object-meta.ts';
+import { labelsOf, objectKey } from '../../../kubernetes/api/object-meta.ts';
 import { compileLabelSelector, matchesLabels } from '../../../kubernetes/api/selectors/label-selector.ts';
 import type { CustomResourceDefinition } from '../../../kubernetes/kinds/customresourcedefinition/types.ts';
 import type { Deployment } from '../../../kubernetes/kinds/deployment/strategy.ts';
@@ -13,6 +13,7 @@ import type { ReplicaSet } from '../../../kubernetes/kinds/replicaset/strategy.t
 import type { ReplicationController } from '../../../kubernetes/kinds/replicationcontroller/strategy.ts';
 import type { StatefulSet } from '../../../kubernetes/kinds/statefulset/strategy.ts';
 import { type CacheChange, type Caches, sidesOf } from '../controller.ts';
+import { maySelect } from '../label-index.ts';
 
 export interface DisruptionKinds {
   readonly budgets: PodDisruptionBudget;
@@ -33,7 +34,7 @@ export function disruptionKeys(
   if (change.cache !== 'pods') return [];
   const keys = new Set<string>();
   for (const pod of sidesOf(change)) {
-    for (const budget of budgets.by('namespace', namespaceOf(pod))) {
+    for (const budget of maySelect(budgets, pod)) {
       if (matchesLabels(compileLabelSelector(budget.spec.selector), labelsOf(pod))) keys.add(objectKey(budget));
     }
   }

@@ -2,6 +2,7 @@
  * Collects from the disruption controller's caches what the reconcile of one PodDisruptionBudget needs: the selected
  * pods, and the replicas of their owners.
  */
+
 import { formatGroupResource, type GroupResource, parseApiVersion } from '../../../kubernetes/api/group-version.ts';
 import { quoted } from '../../../kubernetes/api/json/json.ts';
 import {
@@ -18,6 +19,7 @@ import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { PodDisruptionBudget } from '../../../kubernetes/kinds/poddisruptionbudget/strategy.ts';
 import { builtInRegistry, subresourceOf } from '../../../kubernetes/kinds/registry.ts';
 import type { Cache, Caches } from '../controller.ts';
+import { selectedBy } from '../label-index.ts';
 import { bareResource, customResources, type ServedResource } from '../served-resources.ts';
 import type { DisruptionKinds } from './keys.ts';
 
@@ -50,7 +52,7 @@ export function observeDisruption(key: string, caches: Caches<DisruptionKinds>):
   const budget = caches.budgets.get(key);
   if (budget === undefined) return null;
   const selector = compileLabelSelector(budget.spec.selector);
-  const pods = caches.pods.by('namespace', namespaceOf(budget)).filter((pod) => matchesLabels(selector, labelsOf(pod)));
+  const pods = selectedBy(caches.pods, namespaceOf(budget), selector);
   return { budget, pods, scale: expectedScale(pods, caches) };
 }
 

@@ -3,18 +3,19 @@
  * addresses, up to a limit.
  * Models kubernetes pkg/controller/endpoint/endpoints_controller.go.
  */
-import { byNamespace } from '../../../kubernetes/api/object-index.ts';
+
 import { objectKey } from '../../../kubernetes/api/object-meta.ts';
 import { type CacheChange, type Caches, type Controller, sidesOf } from '../controller.ts';
-import { servicesOf } from '../endpointslice/keys.ts';
+import { serviceIndexes, servicesOf } from '../endpointslice/keys.ts';
+import { byLabels, labelIndex } from '../label-index.ts';
 import { endpointsResource, podResource, serviceResource } from '../resources.ts';
 import { type EndpointsKinds, type EndpointsObserved, observeEndpoints, reconcileEndpoints } from './reconcile.ts';
 
 export const endpointsController: Controller<EndpointsKinds, EndpointsObserved> = {
   name: 'endpoint-controller',
   watches: {
-    services: { resource: serviceResource, output: 'object', indexes: { namespace: byNamespace } },
-    pods: { resource: podResource, output: 'object', indexes: { namespace: byNamespace } },
+    services: { resource: serviceResource, output: 'object', indexes: serviceIndexes },
+    pods: { resource: podResource, output: 'object', indexes: { [labelIndex]: byLabels } },
     endpoints: { resource: endpointsResource, output: 'object', indexes: {} },
   },
   remember: () => null,

@@ -15,7 +15,7 @@ import type { EndpointAddress, EndpointSubset, Endpoints } from '../../../kubern
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { Service } from '../../../kubernetes/kinds/service/types.ts';
 import type { Caches } from '../controller.ts';
-import { addressOf, endpointOf, hasEndpoint, hasSelector, matchesPod, portFinder } from '../endpointslice/endpoints.ts';
+import { addressOf, endpointOf, hasEndpoint, hasSelector, podsOf, portFinder } from '../endpointslice/endpoints.ts';
 import { endpointsAddressesMax } from '../limits.ts';
 import { create, type Plan, plan, remove, update } from '../plan.ts';
 import { endpointsResource } from '../resources.ts';
@@ -47,9 +47,7 @@ export function observeEndpoints(key: string, caches: Caches<EndpointsKinds>): E
   }
   if (isBeingDeleted(service) || !hasSelector(service)) return null;
   const publishesAll = service.spec.publishNotReadyAddresses === true;
-  const pods = caches.pods
-    .by('namespace', namespaceOf(service))
-    .filter((pod) => matchesPod(service, pod) && hasEndpoint(pod) && (publishesAll || !isBeingDeleted(pod)));
+  const pods = podsOf(service, caches.pods).filter((pod) => hasEndpoint(pod) && (publishesAll || !isBeingDeleted(pod)));
   return { service, pods, endpoints };
 }
 

@@ -2,10 +2,14 @@
  * Computes the endpoints of a Service from its pods, for EndpointSlices and for the legacy Endpoints.
  * Models kubernetes staging/src/k8s.io/endpointslice/utils.go and pkg/controller/endpoint.
  */
+
 import { isBeingDeleted, labelsOf, nameOf, namespaceOf, type StringMap } from '../../../kubernetes/api/object-meta.ts';
+import { labelSelectorOfMap } from '../../../kubernetes/api/selectors/label-selector.ts';
 import type { Endpoint, EndpointPort } from '../../../kubernetes/kinds/endpointslice/types.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { Service, ServicePort } from '../../../kubernetes/kinds/service/types.ts';
+import type { Cache } from '../controller.ts';
+import { selectedBy } from '../label-index.ts';
 import { isFinished, isReady } from '../pod-state.ts';
 
 export type AddressType = 'IPv4' | 'IPv6';
@@ -17,6 +21,11 @@ export function hasSelector({ spec }: Service): boolean {
 
 function selects({ spec }: Service, labels: StringMap): boolean {
   return Object.entries(spec.selector ?? {}).every(([key, value]) => labels[key] === value);
+}
+
+/** Returns the pods that a Service with a selector selects. */
+export function podsOf(service: Service, pods: Cache<Pod>): readonly Pod[] {
+  return selectedBy(pods, namespaceOf(service), labelSelectorOfMap(service.spec.selector ?? {}));
 }
 
 export function matchesPod(service: Service, pod: Pod): boolean {

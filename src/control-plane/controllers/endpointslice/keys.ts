@@ -2,14 +2,16 @@
  * Finds the Services that a change concerns: the Service itself, those that select a pod before or after its change,
  * and the owner of an EndpointSlice.
  */
+
 import { equalSemantic } from '../../../kubernetes/api/json/json.ts';
-import { isBeingDeleted, labelsOf, namespaceOf, objectKey } from '../../../kubernetes/api/object-meta.ts';
+import { isBeingDeleted, labelsOf, objectKey } from '../../../kubernetes/api/object-meta.ts';
 import { serviceKeyOf } from '../../../kubernetes/kinds/endpointslice/labels.ts';
 import type { EndpointSlice } from '../../../kubernetes/kinds/endpointslice/types.ts';
 import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { Service } from '../../../kubernetes/kinds/service/types.ts';
 import { type Cache, type CacheChange, type Caches, type ObjectChange, sidesOf } from '../controller.ts';
+import { bySelector, maySelect, selectorIndex } from '../label-index.ts';
 import { isFinished, isReady } from '../pod-state.ts';
 import { matchesPod } from './endpoints.ts';
 import { prefersZones, processorsOf, zoneOf } from './zones.ts';
@@ -21,12 +23,15 @@ export interface SliceKinds {
   readonly slices: EndpointSlice;
 }
 
+/** The indexes of Services that `servicesOf` needs. */
+export const serviceIndexes = { [selectorIndex]: bySelector<Service>(({ spec }) => spec.selector) };
+
 export function sliceKeys(change: CacheChange<SliceKinds>, caches: Caches<SliceKinds>): readonly string[] {
   if (change.cache === 'services') return sidesOf(change).slice(0, 1).map(objectKey);
   if (change.cache === 'pods') return servicesOf(change, caches.services);
   if (change.cache === 'nodes') {
-    const isMeant = hasMoved(change) ? () => true : hasOtherProcessors(change) ? prefersZones : () => false;
-    return Array.from(caches.services.values()).filter(isMeant).map(objectKey);
+    if (hasMoved(change)) return Array.from(caches.services.values(), objectKey);
+    return hasOtherProcessors(change) ? Array.from(caches.services.values()).filter(prefersZones).map(objectKey) : [];
   }
   return sidesOf(change).flatMap((slice) => serviceKeyOf(slice) ?? []);
 }
@@ -49,12 +54,8 @@ export function servicesOf(
 ): readonly string[] {
   if (newer !== null && older !== null && equalSemantic(visible(newer), visible(older))) return [];
   const pods = [newer, older].filter((pod) => pod !== null);
-  const [pod] = pods;
-  if (pod === undefined) return [];
-  return services
-    .by('namespace', namespaceOf(pod))
-    .filter((service) => pods.some((side) => matchesPod(service, side)))
-    .map(objectKey);
+  const selecting = pods.flatMap((pod) => maySelect(services, pod).filter((service) => matchesPod(service, pod)));
+  return [...new Set(selecting)].map(objectKey);
 }
 
 /** Returns the parts of a pod that its endpoints show. */

@@ -21,15 +21,7 @@ import type { Caches, ReconcileContext } from '../controller.ts';
 import { generatedName } from '../generated-name.ts';
 import { create, type EventRecord, type Plan, plan, remove, update } from '../plan.ts';
 import { endpointSliceResource } from '../resources.ts';
-import {
-  type AddressType,
-  addressOf,
-  endpointOf,
-  hasEndpoint,
-  hasSelector,
-  matchesPod,
-  portFinder,
-} from './endpoints.ts';
+import { type AddressType, addressOf, endpointOf, hasEndpoint, hasSelector, podsOf, portFinder } from './endpoints.ts';
 import { withHints } from './hints.ts';
 import type { SliceKinds } from './keys.ts';
 import { type PortGroup, sliceChanges } from './slices.ts';
@@ -55,9 +47,7 @@ export function observeSlices(key: string, caches: Caches<SliceKinds>): SliceObs
   const service = caches.services.get(key);
   // When the Service is deleted, its EndpointSlices are garbage collected.
   if (service === undefined || isBeingDeleted(service) || !hasSelector(service)) return null;
-  const pods = caches.pods
-    .by('namespace', namespaceOf(service))
-    .filter((pod) => matchesPod(service, pod) && hasEndpoint(pod));
+  const pods = podsOf(service, caches.pods).filter(hasEndpoint);
   return {
     service,
     pods,

@@ -4,11 +4,13 @@
  * requested from the API each time.
  * Models kubernetes pkg/controller/podautoscaler/horizontal.go.
  */
+
 import { equalJson } from '../../../kubernetes/api/json/json.ts';
 import { byNamespace } from '../../../kubernetes/api/object-index.ts';
 import { objectKey } from '../../../kubernetes/api/object-meta.ts';
 import { builtInRegistry } from '../../../kubernetes/kinds/registry.ts';
 import type { CacheChange, Controller } from '../controller.ts';
+import { byLabels, labelIndex } from '../label-index.ts';
 import { keepMeasured } from '../measured-pod.ts';
 import { horizontalPodAutoscalerResource, podResource } from '../resources.ts';
 import { definitionWatch } from '../served-resources.ts';
@@ -27,7 +29,7 @@ export function podAutoscalerController(
       pods: {
         resource: podResource,
         output: 'object',
-        indexes: { namespace: byNamespace },
+        indexes: { [labelIndex]: byLabels },
         keep: keepMeasured,
         neededBy: 'autoscalers',
       },

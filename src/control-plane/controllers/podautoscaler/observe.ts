@@ -1,9 +1,11 @@
 /**
- * Collects what the reconcile of one HorizontalPodAutoscaler needs: the pods of its namespace from the caches, and the
- * API requests for its target's scale and its metrics, which the controller actor sends before the reconcile.
+ * Collects what the reconcile of one HorizontalPodAutoscaler needs: its pods from the caches, and the API requests for
+ * its target's scale and its metrics, which the controller actor sends before the reconcile.
  */
+
 import { apiVersionOf, type GroupVersionResource, parseApiVersion } from '../../../kubernetes/api/group-version.ts';
 import { namespaceOf, uidOf } from '../../../kubernetes/api/object-meta.ts';
+import type { LabelSelector } from '../../../kubernetes/api/selectors/label-selector.ts';
 import { compileLabelSelector, formatLabelSelector } from '../../../kubernetes/api/selectors/label-selector.ts';
 import type { RequestSubject } from '../../../kubernetes/client/api-client.ts';
 import type { CustomResourceDefinition } from '../../../kubernetes/kinds/customresourcedefinition/types.ts';
@@ -16,6 +18,7 @@ import type {
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { KindRegistry } from '../../../kubernetes/kinds/registry.ts';
 import type { Cache, Caches } from '../controller.ts';
+import { selectedBy } from '../label-index.ts';
 
 export interface AutoscalerKinds {
   readonly autoscalers: HorizontalPodAutoscaler;
@@ -36,8 +39,8 @@ interface Query {
 
 export interface AutoscalerObserved {
   readonly autoscaler: HorizontalPodAutoscaler;
-  /** All pods of the namespace. */
-  readonly pods: readonly Pod[];
+  /** Returns the pods of the namespace that match a selector. */
+  readonly podsOf: (selector: LabelSelector) => readonly Pod[];
   /** The resource of the target; an error message if there is no such resource. */
   readonly target: GroupVersionResource | string;
   readonly requests: readonly Query[];
@@ -70,7 +73,7 @@ export function observeAutoscaler(
     .filter((uid) => uid !== uidOf(autoscaler));
   return {
     autoscaler,
-    pods: caches.pods.by('namespace', namespace),
+    podsOf: (selector) => selectedBy(caches.pods, namespace, selector),
     target,
     requests: typeof target === 'string' ? [] : requestsOf(autoscaler, target, resourceOfKind),
     others,

@@ -295,7 +295,7 @@ function unable(cause: string): string {
 }
 
 function selectedPods(
-  { autoscaler, pods, others }: AutoscalerObserved,
+  { autoscaler, podsOf, others }: AutoscalerObserved,
   scale: Scale,
   { memory }: Context,
   draft: Draft,
@@ -313,7 +313,7 @@ function selectedPods(
     return fail('InvalidSelector', message, 'InvalidSelector');
   }
   memory.of(uidOf(autoscaler)).selector = selector;
-  const selected = pods.filter((pod) => matchesLabels(selector, labelsOf(pod)));
+  const selected = podsOf(selector);
   const rivals = memory.selectorsOf(others);
   const isShared = selected.some((pod) => rivals.some((rival) => matchesLabels(rival, labelsOf(pod))));
   if (!isShared) return selected;
