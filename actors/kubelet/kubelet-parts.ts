@@ -91,7 +91,7 @@ export function makeParts(context: StreamContext<KubeletArgs>): KubeletParts {
 /**
  * Returns the connection to the API servers. Kubelets prefer different API servers, so that the load is distributed.
  */
-function connect(context: StreamContext<KubeletArgs>, { leaseRenewMs }: KubeletLimits): ApiConnection {
+function connect(context: StreamContext<KubeletArgs>, limits: KubeletLimits): ApiConnection {
   const { args, args$, random } = context;
   const preferred = random.integer(0, args.apiServers.length - 1);
   const servers$ = args$.pipe(
@@ -103,8 +103,13 @@ function connect(context: StreamContext<KubeletArgs>, { leaseRenewMs }: KubeletL
   const user = `system:node:${args.node.name}`;
   const credentials = { type: 'component', user, groups: ['system:nodes', 'system:masters'] } as const;
   // Large clusters renew node Leases less often. Bookmarks are slowed down by the same factor.
-  const bookmarkFactor = Math.ceil(leaseRenewMs / kubeletLimits.leaseRenewMs);
+  const bookmarkFactor = Math.ceil(limits.leaseRenewMs / kubeletLimits.leaseRenewMs);
+  // Thousands of watches that move at once would hold up the new leaders, or overflow the next API server's mailbox.
+  const reconnectSpreadMs = limits.isStaggered ? limits.apiRetryMs : 0;
   const { withoutShortcuts = [] } = args;
   const userAgent = 'kubelet/v1.36.0';
-  return new ApiConnection({ servers$, credentials, userAgent, bookmarkFactor, withoutShortcuts }, context);
+  return new ApiConnection(
+    { servers$, credentials, userAgent, bookmarkFactor, reconnectSpreadMs, withoutShortcuts },
+    context,
+  );
 }

@@ -27,6 +27,8 @@ export interface ApiConnectionOptions extends Pick<ApiIdentity, 'credentials' | 
   readonly silenceMs?: number;
   /** By which factor bookmarks are less frequent than usual. */
   readonly bookmarkFactor?: number;
+  /** A watch that has failed is opened again after a further random pause of up to this time. */
+  readonly reconnectSpreadMs?: number;
 }
 
 export class ApiConnection {
@@ -52,6 +54,7 @@ export class ApiConnection {
       userAgent,
       withoutShortcuts = [],
       bookmarkFactor = 1,
+      reconnectSpreadMs = 0,
       silenceMs = watchSilenceMs * bookmarkFactor,
     } = options;
     const random = context.random.fork('informers');
@@ -71,7 +74,7 @@ export class ApiConnection {
       // preferred server.
       watchSeconds: () => random.integer(300, 600),
       isUnresponsive: (server) => this.#unresponsive.has(server),
-      moveOn: backToPreferred(random),
+      moveOn: backToPreferred(random, reconnectSpreadMs),
     };
     this.client = new ApiServerClient({ servers: [], credentials, userAgent, onHeard, withoutShortcuts });
     this.upkeep$ = lasting === null ? this.#failOver$(servers$) : this.#stay$(lasting, servers$);
@@ -149,11 +152,13 @@ export class ApiConnection {
  * If a watch ends normally, the next one goes to the preferred server, and otherwise to the next server. If all servers
  * have failed in a row, there is a growing pause.
  */
-function backToPreferred(random: Random): ReflectorSources['moveOn'] {
+function backToPreferred(random: Random, spreadMs: number): ReflectorSources['moveOn'] {
   return (servers, isOrderly, fruitlessWatches) => {
     if (isOrderly) servers.select(servers.preferred);
     else servers.next();
     const rounds = Math.floor(Math.max(0, fruitlessWatches - 1) / servers.members.length);
-    return rounds === 0 ? 0 : backoffMs(rounds - 1, reconnectMinMs, reconnectMaxMs) * (0.5 + 0.5 * random.fraction());
+    const pauseMs =
+      rounds === 0 ? 0 : backoffMs(rounds - 1, reconnectMinMs, reconnectMaxMs) * (0.5 + 0.5 * random.fraction());
+    return isOrderly || spreadMs === 0 ? pauseMs : pauseMs + spreadMs * random.fraction();
   };
 }

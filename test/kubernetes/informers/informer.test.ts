@@ -155,3 +155,16 @@ test('a watch stays with its server while that is on the list, and continues els
   expect(opened).toHaveLength(2);
   expect(told(changes)).toEqual(['added default/a@2', 'added default/b@3', 'added default/c@4']);
 });
+
+test('watches that fail together are opened again at different times within their spread', () => {
+  const pausesMs = Array.from({ length: 20 }, (_, seed) => {
+    const { universe, opened, order } = startWatching(2, seed, 10_000, 1_000);
+    universe.runFor(50);
+    order('cut');
+    const cutAtMs = universe.nowMs;
+    while (opened.length < 2) universe.runFor(10);
+    return universe.nowMs - cutAtMs;
+  });
+  expect(Math.max(...pausesMs)).toBeLessThan(1_050);
+  expect(Math.max(...pausesMs) - Math.min(...pausesMs)).toBeGreaterThan(500);
+});

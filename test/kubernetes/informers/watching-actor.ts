@@ -25,7 +25,7 @@ export interface Watching {
   readonly replaceServers: (servers: readonly string[]) => void;
 }
 
-export function startWatching(servers: number, seed = 1, silenceMs = 500): Watching {
+export function startWatching(servers: number, seed = 1, silenceMs = 500, reconnectSpreadMs = 0): Watching {
   const universe = new Universe({ seed });
   const store = new ScriptedStore();
   const changes: Change[] = [];
@@ -35,7 +35,7 @@ export function startWatching(servers: number, seed = 1, silenceMs = 500): Watch
   const servers$ = new BehaviorSubject<readonly string[]>(paths);
   const actor: Actor = (inputs$, context) => {
     const credentials = { type: 'component', user: 'system:test', groups: [] } as const;
-    const options = { servers$, credentials, userAgent: 'test', silenceMs };
+    const options = { servers$, credentials, userAgent: 'test', silenceMs, reconnectSpreadMs };
     const api = new ApiConnection(options, context);
     informer = api.informer({ resource: pods });
     const changes$ = api.changes$(informer).pipe(tap((news) => changes.push(...news)));
