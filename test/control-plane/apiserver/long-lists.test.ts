@@ -1,7 +1,8 @@
 /** The order in which an API server sends the long lists of the cluster's own actors. */
 import { expect, test } from 'vitest';
 import { utf8, utf8Text } from '../../../src/base/bytes.ts';
-import type { Frame, WatchPlan } from '../../../src/control-plane/apiserver/objects/calls/handler-result.ts';
+import type { CacheEntry } from '../../../src/control-plane/apiserver/objects/cache/cache-entry.ts';
+import type { WatchPlan } from '../../../src/control-plane/apiserver/objects/calls/handler-result.ts';
 import type { RequestEnvironment } from '../../../src/control-plane/apiserver/requests/environment.ts';
 import type { OpenRequest } from '../../../src/control-plane/apiserver/requests/metrics/request-metrics.ts';
 import { WatchHub } from '../../../src/control-plane/apiserver/requests/watches/watch-hub.ts';
@@ -9,8 +10,17 @@ import type { ApiStreamItem } from '../../../src/kubernetes/protocol/apiserver.t
 import type { FlowRunner } from '../../../src/runtime/actor/flow-runner.ts';
 import type { StreamId } from '../../../src/runtime/actor/input.ts';
 
-const entries = Array.from({ length: 4_000 }, (_, index) => ({ key: String(10_000 + index), createRevision: index }));
-const form = { key: 'lean', served: { stored: { prefix: '/registry/pods/', info: { group: '', resource: 'pods' } } } };
+let renderings = 0;
+const entries = Array.from({ length: 4_000 }, (_, index) => ({
+  key: String(10_000 + index),
+  createRevision: index,
+  get bytes(): Uint8Array {
+    renderings += 1;
+    return utf8(this.key);
+  },
+})) as CacheEntry[];
+const stored = { prefix: '/registry/pods/', info: { group: '', resource: 'pods' } };
+const form = { key: 'object', output: 'object', served: { stored, custom: null } };
 const selection = { namespace: '', name: '', fields: { requirements: [] } };
 const counted = { sent: () => {}, ended: () => {} } as unknown as OpenRequest;
 
@@ -19,16 +29,10 @@ class Lists {
   readonly #hub = new WatchHub({} as RequestEnvironment, {} as FlowRunner);
   readonly #received: string[][] = [];
   readonly chunks = new Set<ApiStreamItem>();
-  renderings = 0;
 
   /** Returns the keys that the client has received so far. */
-  open({
-    credit = 10_000,
-    listed = entries,
-    ...own
-  }: Partial<WatchPlan> & { credit?: number; listed?: typeof entries } = {}) {
-    const frames = listed.map((entry): Frame => ({ listed: entry, render: () => this.#render(entry.key) }));
-    const plan = { form, selection, frames, isInternal: true, ...own } as WatchPlan;
+  open({ credit = 10_000, ...own }: Partial<WatchPlan> & { credit?: number } = {}): string[] {
+    const plan = { form, selection, frames: entries, isInternal: true, ...own } as WatchPlan;
     const keys: string[] = [];
     this.#hub.attach((this.#received.push(keys) - 1) as StreamId, plan, credit, counted);
     return keys;
@@ -45,16 +49,11 @@ class Lists {
     return count;
   }
 
-  #render(key: string): Uint8Array {
-    this.renderings += 1;
-    return utf8(`${key}\n`);
-  }
-
   #take(stream: number, body: unknown): void {
     const item = body as ApiStreamItem;
     if (item.type !== 'chunk') return;
     this.chunks.add(item);
-    this.#received[stream]?.push(...utf8Text(item.bytes).trim().split('\n'));
+    this.#received[stream]?.push(...(utf8Text(item.bytes).match(/\d+/g) ?? []));
   }
 }
 
@@ -69,14 +68,15 @@ function alone(): { flushes: number; chunks: number } {
 test('lists that begin at different times and differ in a few objects share most of their chunks', () => {
   const lists = new Lists();
   const selections = [entries, entries.filter((_, index) => index % 500 !== 7), entries, entries];
-  const all = selections.map((listed) => {
-    const keys = lists.open({ listed });
+  const before = renderings;
+  const all = selections.map((frames) => {
+    const keys = lists.open({ frames });
     lists.flushUntil(() => keys.length > 0);
     return keys;
   });
   lists.flushUntil(() => all.every((keys) => keys.at(-1) === entries.at(-1)?.key));
   expect(all).toEqual(selections.map((listed) => listed.map(({ key }) => key)));
-  expect(lists.renderings).toBeLessThan(1.2 * entries.length);
+  expect(renderings - before).toBeLessThan(1.2 * entries.length);
   expect(lists.chunks.size).toBeLessThan(1.2 * alone().chunks);
 });
 
@@ -95,7 +95,7 @@ test.each([false, true])('a list ends although new ones keep beginning (of the s
   lists.flushUntil(() => first.length > 1_000);
   const flushes = lists.flushUntil(
     () => isWhole(first),
-    () => lists.open({ isOfScheduler, listed: entries.slice(0, 500) }),
+    () => lists.open({ isOfScheduler, frames: entries.slice(0, 500) }),
   );
   expect(flushes).toBeLessThan(6 * alone().flushes);
 });

@@ -23,6 +23,13 @@ export interface EntryFacts {
   readonly deletionTimestamp: string | undefined;
 }
 
+/** The fields by which kubelets, the scheduler and the garbage collector select each version of each pod. */
+interface PodFields {
+  readonly nodeName: string;
+  readonly phase: string;
+  readonly isOwnedOrDeleting: boolean;
+}
+
 /**
  * Resources that are kept delta-compressed, because a large cluster makes thousands of them from a few templates. All
  * others are kept uncompressed, because decompression slows reads.
@@ -43,8 +50,7 @@ export class CacheEntry {
   readonly revision: number;
   readonly #packed: PackedBytes;
   #facts: EntryFacts | undefined;
-  #nodeName: string | undefined;
-  #phase: string | undefined;
+  #podFields: PodFields | undefined;
   /**
    * A weak reference: a new version is used several times within a moment, then rarely. Parsed objects would take most
    * of the cache's memory if they were kept.
@@ -67,6 +73,8 @@ export class CacheEntry {
     if (custom !== null) this.#packed = ownBytes(bytes);
     else if (encoder === undefined) this.#packed = bytes;
     else this.#packed = numerousResources.has(info.resource) ? encoder.pack(prefix, bytes) : ownBytes(bytes);
+    // The bytes are at hand now. Later, each list of a new leader would have to unpack all pods.
+    if (encoder !== undefined && isPod(owner.stored)) this.#podFields = readPodFields(bytes);
   }
 
   /** JSON in the stored version. Must not be changed, and may be transient. */
@@ -83,28 +91,17 @@ export class CacheEntry {
     return this.#facts;
   }
 
-  /**
-   * Returns a field for selectors. Kubelets and the scheduler select each version of each pod, so their fields are read
-   * without parsing the pod.
-   */
+  /** Returns a field for selectors. */
   field(name: string): string {
-    const { group, resource } = this.stored.info;
-    const isPod = group === '' && resource === 'pods';
-    if (isPod && name === 'spec.nodeName') {
-      this.#nodeName ??= stringAt(this.bytes, nodeNamePath);
-      return this.#nodeName;
-    }
-    if (isPod && name === 'status.phase') {
-      this.#phase ??= stringAt(this.bytes, phasePath);
-      return this.#phase;
-    }
-    return this.facts.fields[name] ?? '';
+    if (!isPod(this.stored) || (name !== 'spec.nodeName' && name !== 'status.phase'))
+      return this.facts.fields[name] ?? '';
+    this.#podFields ??= readPodFields(this.bytes);
+    return name === 'spec.nodeName' ? this.#podFields.nodeName : this.#podFields.phase;
   }
 
   /** Whether the object has owner references or is being deleted. It is not parsed for this. */
   get isOwnedOrDeleting(): boolean {
-    const { bytes } = this;
-    return hasField(bytes, ownersPath) || hasField(bytes, deletionPath);
+    return this.#podFields?.isOwnedOrDeleting ?? isOwnedOrDeleting(this.bytes);
   }
 
   /** The object, frozen and shared. */
@@ -140,6 +137,22 @@ export class CacheEntry {
     this.#facts = undefined;
     this.#object = undefined;
   }
+}
+
+function isPod({ info }: StoredResource): boolean {
+  return info.group === '' && info.resource === 'pods';
+}
+
+function readPodFields(bytes: Uint8Array): PodFields {
+  return {
+    nodeName: stringAt(bytes, nodeNamePath),
+    phase: stringAt(bytes, phasePath),
+    isOwnedOrDeleting: isOwnedOrDeleting(bytes),
+  };
+}
+
+function isOwnedOrDeleting(bytes: Uint8Array): boolean {
+  return hasField(bytes, ownersPath) || hasField(bytes, deletionPath);
 }
 
 function readFacts(stored: StoredResource, object: AnyObject): EntryFacts {

@@ -120,11 +120,8 @@ export function failureOf(end: Exclude<FlowEnd<never>, { readonly type: 'returne
   return timeout('request did not complete within requested timeout - context deadline exceeded');
 }
 
-/** An event of a watch that is rendered when it is about to be sent. */
-export interface LazyFrame {
-  readonly render: () => Uint8Array;
-  /** Set for an object of the initial state, if all watches with the same form render the same bytes for it. */
-  readonly listed?: Pick<CacheEntry, 'key' | 'createRevision'> | undefined;
-}
-
-export type Frame = Uint8Array | LazyFrame;
+/**
+ * An event of a watch, or a function that renders it when it is about to be sent. A cache entry stands for its ADDED
+ * event in the initial state, if all watches with the same form render the same bytes for it.
+ */
+export type Frame = Uint8Array | (() => Uint8Array) | CacheEntry;

@@ -179,12 +179,16 @@ export function errorFrame(error: StatusError): Uint8Array {
 }
 
 /** Returns a frame that is made when it is sent, so that a client that does not read has no copy of the objects. */
-function lazyFrame(form: Form, type: WatchEventType, render: () => Uint8Array, listed?: CacheEntry): Frame {
-  if (form.served.custom === null && form.output !== 'table')
-    return { render: () => watchFrame(type, render()), listed };
+function lazyFrame(form: Form, type: WatchEventType, render: () => Uint8Array): Frame {
+  if (isTimeless(form)) return () => watchFrame(type, render());
   // The form of a custom object depends on its definition and its webhook at this moment.
   const object = render();
-  return { render: () => watchFrame(type, object) };
+  return () => watchFrame(type, object);
+}
+
+/** Returns whether an object has the same bytes in this form whenever it is rendered. */
+function isTimeless({ served, output }: Form): boolean {
+  return served.custom === null && output !== 'table';
 }
 
 function stateFrames(
@@ -196,7 +200,7 @@ function stateFrames(
   const later = formOfLaterEvents(form);
   environment.cache.scan(form.served.stored, selection, null, (entry: CacheEntry) => {
     const own = frames.length === 0 ? form : later;
-    frames.push(lazyFrame(own, 'ADDED', () => rendered(environment, own, entry.bytes), entry));
+    frames.push(isTimeless(own) ? entry : lazyFrame(own, 'ADDED', () => rendered(environment, own, entry.bytes)));
     return true;
   });
   if (endsWithBookmark) frames.push(bookmarkFrame({ form, blank }, revision, true));

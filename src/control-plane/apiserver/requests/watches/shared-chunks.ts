@@ -5,8 +5,10 @@
  */
 import { must } from '../../../../base/assert.ts';
 import { transientConcat } from '../../../../base/transient-bytes.ts';
+import { watchFrame } from '../../../../kubernetes/http/watch-frame.ts';
 import type { ApiStreamItem } from '../../../../kubernetes/protocol/apiserver.ts';
-import type { Form } from '../../objects/calls/form.ts';
+import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
+import { type Form, rendered, type TableEnvironment } from '../../objects/calls/form.ts';
 import type { Frame } from '../../objects/calls/handler-result.ts';
 
 interface Chunk {
@@ -18,16 +20,20 @@ export class SharedChunks {
   /** The last chunk that begins with a frame. */
   readonly #byFirst = new Map<Uint8Array, Chunk>();
   /** The frames of listed objects, by the key of their form. */
-  readonly #listed = new Map<string, Map<object, Uint8Array>>();
+  readonly #listed = new Map<string, Map<CacheEntry, Uint8Array>>();
+  readonly #environment: TableEnvironment;
+
+  constructor(environment: TableEnvironment) {
+    this.#environment = environment;
+  }
 
   /** Returns the bytes of a frame. An object of a list is rendered once for all watchers with the same form. */
-  bytesOf(frame: Frame, { key }: Form): Uint8Array {
+  bytesOf(frame: Frame, form: Form): Uint8Array {
     if (ArrayBuffer.isView(frame)) return frame;
-    const { listed, render } = frame;
-    if (listed === undefined) return render();
-    const rendered = this.#listed.get(key) ?? new Map<object, Uint8Array>();
-    const bytes = rendered.get(listed) ?? render();
-    this.#listed.set(key, rendered.set(listed, bytes));
+    if (typeof frame === 'function') return frame();
+    const known = this.#listed.get(form.key) ?? new Map<CacheEntry, Uint8Array>();
+    const bytes = known.get(frame) ?? watchFrame('ADDED', rendered(this.#environment, form, frame.bytes));
+    this.#listed.set(form.key, known.set(frame, bytes));
     return bytes;
   }
 

@@ -124,7 +124,7 @@ export class WatchHub {
   flush(): readonly Effect[] {
     const effects: Effect[] = this.#held.size === 0 ? [] : this.#convertHeld();
     if (this.#touched.size === 0) return effects;
-    const chunks = new SharedChunks();
+    const chunks = new SharedChunks(this.#environment);
     const stops = listStops(this.#touched);
     let flushed: (readonly Effect[])[] = [];
     for (const watcher of this.#touched) {
@@ -161,7 +161,7 @@ export class WatchHub {
       if (custom === null) continue;
       const now = this.#environment.catalog.served(info)?.custom;
       if (now?.version.epoch === custom.version.epoch) continue;
-      const { effects: last } = watcher.flush();
+      const { effects: last } = watcher.flush(new SharedChunks(this.#environment));
       effects.push(...last, ...this.end(watcher.stream));
     }
     if (index?.size === 0) this.#byResource.delete(stored);
@@ -206,7 +206,7 @@ export class WatchHub {
     if (end.type === 'returned' || !this.#watchers.has(watcher.stream)) return [];
     if (end.type !== 'threw' || !(end.error instanceof StatusError)) return this.end(watcher.stream);
     watcher.refuse(errorFrame(end.error));
-    return [...watcher.flush().effects, ...this.end(watcher.stream)];
+    return [...watcher.flush(new SharedChunks(this.#environment)).effects, ...this.end(watcher.stream)];
   }
 
   #indexOf(stored: StoredResource): Index {

@@ -10,12 +10,13 @@ import { emptyBytes } from '../../../../base/bytes.ts';
 import type { ApiStreamItem } from '../../../../kubernetes/protocol/apiserver.ts';
 import type { Effect } from '../../../../runtime/actor/effect.ts';
 import type { StreamId } from '../../../../runtime/actor/input.ts';
+import type { CacheEntry } from '../../objects/cache/cache-entry.ts';
 import type { CacheEvent } from '../../objects/cache/watch-cache.ts';
 import { bookmarkFrame, type Form, formOfLaterEvents } from '../../objects/calls/form.ts';
-import { type Frame, jsonContentType, type LazyFrame, type WatchPlan } from '../../objects/calls/handler-result.ts';
+import { type Frame, jsonContentType, type WatchPlan } from '../../objects/calls/handler-result.ts';
 import { chunkBytesMax, watchQueueBytesMax, watchQueueEventsMax } from '../../objects/limits.ts';
 import type { OpenRequest } from '../metrics/request-metrics.ts';
-import { SharedChunks } from './shared-chunks.ts';
+import type { SharedChunks } from './shared-chunks.ts';
 
 /** Fewer sent frames stay in the queue while others wait; see `#forgetSent`. */
 const forgottenFramesMin = 256;
@@ -165,7 +166,7 @@ export class Watcher {
   }
 
   /** Sends waiting frames, as far as the client has credit. A long list waits when it has reached the key `until`. */
-  flush(chunks = new SharedChunks(), until?: string): Flushed {
+  flush(chunks: SharedChunks, until?: string): Flushed {
     const effects: Effect[] = [];
     if (this.#hasOverflowed) {
       effects.push({ type: 'end', stream: this.stream, reason: 'overflow' });
@@ -240,8 +241,8 @@ export class Watcher {
   }
 }
 
-function listedOf(frame: Frame): LazyFrame['listed'] {
-  return ArrayBuffer.isView(frame) ? undefined : frame.listed;
+function listedOf(frame: Frame): CacheEntry | undefined {
+  return ArrayBuffer.isView(frame) || typeof frame === 'function' ? undefined : frame;
 }
 
 function endsChunk(frame: Frame): boolean {
