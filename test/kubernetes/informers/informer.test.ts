@@ -158,12 +158,12 @@ test('a watch stays with its server while that is on the list, and continues els
 
 test('watches that fail together are opened again at different times within their spread', () => {
   const pausesMs = Array.from({ length: 20 }, (_, seed) => {
-    const { universe, opened, order } = startWatching(2, seed, 10_000, 1_000);
+    const { universe, opened } = startWatching(2, seed, 10_000, 1_000);
     universe.runFor(50);
-    order('cut');
-    const cutAtMs = universe.nowMs;
+    universe.killThread('m-0');
+    const killedAtMs = universe.nowMs;
     while (opened.length < 2) universe.runFor(10);
-    return universe.nowMs - cutAtMs;
+    return universe.nowMs - killedAtMs;
   });
   expect(Math.max(...pausesMs)).toBeLessThan(1_050);
   expect(Math.max(...pausesMs) - Math.min(...pausesMs)).toBeGreaterThan(500);
