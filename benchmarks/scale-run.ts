@@ -2,7 +2,8 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { catchError, EMPTY, firstValueFrom, from, interval, mergeMap, startWith } from 'rxjs';
-import type { AnyObject, KubeObject, ListMeta } from '../src/kubernetes/api/object-meta.ts';
+import type { KubernetesObject } from '../src/index.ts';
+import type { KubeObject, ListMeta } from '../src/kubernetes/api/object-meta.ts';
 import { resourceRequest } from '../src/kubernetes/client/api-client.ts';
 import { poll } from '../src/lab/common/attempt.ts';
 import { handOver } from '../src/lab/common/hand-over.ts';
@@ -51,13 +52,13 @@ async function podsSentBy(masters: readonly string[]): Promise<number> {
 }
 
 /** Reads all objects of a resource in pages, as kubectl does, so that the client adds little to the peak memory. */
-async function fieldOfAll(resource: string, fieldOf: (object: AnyObject) => unknown): Promise<unknown[]> {
+async function fieldOfAll(resource: string, fieldOf: (object: KubernetesObject) => unknown): Promise<unknown[]> {
   const values: unknown[] = [];
   for (let token: string | undefined = ''; token !== undefined; ) {
     const parameters = { limit: '500', continue: token };
     const subject = { verb: 'list', resource: { group: '', version: 'v1', resource }, parameters } as const;
     const { bytes } = await cluster.api.send(resourceRequest(subject, { credentials, userAgent: 'benchmark' }));
-    const page = JSON.parse(Buffer.from(bytes).toString()) as { metadata: ListMeta; items: AnyObject[] };
+    const page = JSON.parse(Buffer.from(bytes).toString()) as { metadata: ListMeta; items: KubernetesObject[] };
     values.push(...page.items.map(fieldOf));
     token = page.metadata.continue || undefined;
   }

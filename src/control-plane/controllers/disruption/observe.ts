@@ -8,12 +8,11 @@ import { quoted } from '../../../kubernetes/api/json/json.ts';
 import {
   controllerOf,
   type KubeObject,
-  labelsOf,
   nameOf,
   namespaceOf,
   type OwnerReference,
 } from '../../../kubernetes/api/object-meta.ts';
-import { compileLabelSelector, matchesLabels } from '../../../kubernetes/api/selectors/label-selector.ts';
+import { compileLabelSelector } from '../../../kubernetes/api/selectors/label-selector.ts';
 import type { RequestSubject } from '../../../kubernetes/client/api-client.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { PodDisruptionBudget } from '../../../kubernetes/kinds/poddisruptionbudget/strategy.ts';
