@@ -3,7 +3,19 @@
  * date. It knows all servers. The preferred one, on the same master, comes first.
  */
 
-import { defer, filter, ignoreElements, merge, Observable, of, switchMap, tap } from 'rxjs';
+import {
+  defer,
+  delay,
+  filter,
+  identity,
+  ignoreElements,
+  type MonoTypeOperatorFunction,
+  merge,
+  Observable,
+  of,
+  switchMap,
+  tap,
+} from 'rxjs';
 import { backoffMs } from '../../base/backoff.ts';
 import type { Random } from '../../base/random.ts';
 import { hasShortcut, type ShortcutSettings } from '../../base/shortcuts.ts';
@@ -16,7 +28,7 @@ import type { ApiServerRef } from '../protocol/apiserver.ts';
 import { exposeInformer } from './exposed-informer.ts';
 import { type Change, Informer, type InformerOptions } from './informer.ts';
 import { LastingConnection } from './lasting-connection.ts';
-import { reconnectMaxMs, reconnectMinMs, watchCreditItems, watchSilenceMs } from './limits.ts';
+import { reconnectMaxMs, reconnectMinMs, spreadGrowthMax, watchCreditItems, watchSilenceMs } from './limits.ts';
 import { Reflector, type ReflectorSources } from './reflector.ts';
 import type { WatchSelection } from './watch-event.ts';
 
@@ -27,7 +39,10 @@ export interface ApiConnectionOptions extends Pick<ApiIdentity, 'credentials' | 
   readonly silenceMs?: number;
   /** By which factor bookmarks are less frequent than usual. */
   readonly bookmarkFactor?: number;
-  /** A watch that has failed is opened again after a further random pause of up to this time. */
+  /**
+   * For clients that exist in thousands. They leave an unresponsive server after a random time of up to this length,
+   * unless it has recovered, and also wait as long before they open a failed watch again. Default: 0.
+   */
   readonly reconnectSpreadMs?: number;
 }
 
@@ -77,7 +92,10 @@ export class ApiConnection {
       moveOn: backToPreferred(random, reconnectSpreadMs),
     };
     this.client = new ApiServerClient({ servers: [], credentials, userAgent, onHeard, withoutShortcuts });
-    this.upkeep$ = lasting === null ? this.#failOver$(servers$) : this.#stay$(lasting, servers$);
+    this.upkeep$ =
+      lasting === null
+        ? this.#failOver$(servers$, patient(reconnectSpreadMs, random, context))
+        : this.#stay$(lasting, servers$);
   }
 
   get hasServers(): boolean {
@@ -114,10 +132,10 @@ export class ApiConnection {
     this.#reflectors.get(informer)?.restart();
   }
 
-  #failOver$(servers$: ApiConnectionOptions['servers$']): Observable<never> {
+  #failOver$(servers$: ApiConnectionOptions['servers$'], waited: MonoTypeOperatorFunction<Watched>): Observable<never> {
     return servers$.pipe(
       tap((servers) => this.#replaceServers(servers)),
-      switchMap((servers) => merge(...servers.map((path) => this.#context.watch$(path)))),
+      switchMap((servers) => merge(...servers.map((path) => this.#context.watch$(path).pipe(waited)))),
       tap((watched) => this.#observe(watched)),
       ignoreElements(),
     );
@@ -148,6 +166,14 @@ export class ApiConnection {
   }
 }
 
+/** Delays the report that a server is unresponsive, and drops it if another report comes first. */
+function patient(spreadMs: number, random: Random, { scheduler }: StreamContext): MonoTypeOperatorFunction<Watched> {
+  if (spreadMs === 0) return identity;
+  return switchMap((watched) =>
+    watched.status === 'unresponsive' ? of(watched).pipe(delay(spreadMs * random.fraction(), scheduler)) : of(watched),
+  );
+}
+
 /**
  * If a watch ends normally, the next one goes to the preferred server, and otherwise to the next server. If all servers
  * have failed in a row, there is a growing pause.
@@ -159,6 +185,8 @@ function backToPreferred(random: Random, spreadMs: number): ReflectorSources['mo
     const rounds = Math.floor(Math.max(0, fruitlessWatches - 1) / servers.members.length);
     const pauseMs =
       rounds === 0 ? 0 : backoffMs(rounds - 1, reconnectMinMs, reconnectMaxMs) * (0.5 + 0.5 * random.fraction());
-    return isOrderly || spreadMs === 0 ? pauseMs : pauseMs + spreadMs * random.fraction();
+    return isOrderly || spreadMs === 0
+      ? pauseMs
+      : pauseMs + backoffMs(rounds, spreadMs, spreadGrowthMax * spreadMs) * random.fraction();
   };
 }

@@ -22,3 +22,6 @@ export const watchSilenceMs = 35_000;
 /** The first and the longest pause after all API servers have refused a watch. */
 export const reconnectMinMs = 50;
 export const reconnectMaxMs = 2_000;
+
+/** The factor up to which kubelets of a large cluster lengthen their pauses while all API servers refuse watches. */
+export const spreadGrowthMax = 8;

@@ -168,3 +168,18 @@ test('watches that fail together are opened again at different times within thei
   expect(Math.max(...pausesMs)).toBeLessThan(1_050);
   expect(Math.max(...pausesMs) - Math.min(...pausesMs)).toBeGreaterThan(500);
 });
+
+test('with a spread, few watches leave a server that stalls briefly, and all leave one that hangs', () => {
+  const movedAfter = (stallMs: number): number =>
+    Array.from({ length: 20 }, (_, seed) => {
+      const { universe, opened } = startWatching(2, seed, 60_000, 5_000);
+      universe.runFor(50);
+      universe.pauseThread('m-0');
+      universe.runFor(stallMs);
+      universe.resumeThread('m-0');
+      universe.runFor(10_000);
+      return opened.length;
+    }).filter((count) => count > 1).length;
+  expect(movedAfter(3_000)).toBeLessThan(10);
+  expect(movedAfter(8_000)).toBe(20);
+});
