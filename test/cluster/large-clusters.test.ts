@@ -28,13 +28,13 @@ test('each node up to the limit gets its own range in one reconcile, and ranges 
   const memory = new NodeMemory();
   const present = new Map();
   let looks = 0;
-  const by = () => {
+  const count = () => {
     looks += 1;
-    return [];
+    return 0;
   };
   const join = (name: string) => {
     present.set(name, { metadata: { name } });
-    return allocateRange(present.get(name), { get: (key) => present.get(key), by }, memory);
+    return allocateRange(present.get(name), { get: (key) => present.get(key), count }, memory);
   };
   const ranges = Array.from({ length: nodesMax }, (_, index) => join(`node-${index}`));
   expect(new Set(ranges.filter((range) => isInDefaultPodNetwork(range.split('/')[0]))).size).toBe(nodesMax);

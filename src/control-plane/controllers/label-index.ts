@@ -21,7 +21,7 @@ export function bySelector<T extends KubeObject>(requiredOf: (object: T) => Stri
   return (object) => entriesOf(namespaceOf(object), requiredOf(object) ?? {}).slice(-1);
 }
 
-/** Returns the objects of a namespace that match a selector. Reads only those with the rarest label that it requires. */
+/** Returns the objects of a namespace that match a selector. Reads only those with its rarest required label. */
 export function selectedBy<T extends KubeObject>(cache: Cache<T>, namespace: string, selector: LabelSelector): T[] {
   let rarest = namespace;
   for (const { key, operator, values } of selector.requirements) {

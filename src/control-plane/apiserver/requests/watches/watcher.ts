@@ -202,8 +202,8 @@ export class Watcher {
   }
 
   /**
-   * Removes sent frames from the queue. If other frames wait, they have to be copied, so this happens only when at least
-   * as many have been sent.
+   * Removes sent frames from the queue. If other frames wait, they have to be copied, so this happens only when
+   * at least as many have been sent.
    */
   #forgetSent(): void {
     const waiting = this.#queue.length - this.#sent;
