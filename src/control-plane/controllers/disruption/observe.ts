@@ -2,22 +2,23 @@
  * Collects from the disruption controller's caches what the reconcile of one PodDisruptionBudget needs: the selected
  * pods, and the replicas of their owners.
  */
+
 import { formatGroupResource, type GroupResource, parseApiVersion } from '../../../kubernetes/api/group-version.ts';
 import { quoted } from '../../../kubernetes/api/json/json.ts';
 import {
   controllerOf,
   type KubeObject,
-  labelsOf,
   nameOf,
   namespaceOf,
   type OwnerReference,
 } from '../../../kubernetes/api/object-meta.ts';
-import { compileLabelSelector, matchesLabels } from '../../../kubernetes/api/selectors/label-selector.ts';
+import { compileLabelSelector } from '../../../kubernetes/api/selectors/label-selector.ts';
 import type { RequestSubject } from '../../../kubernetes/client/api-client.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { PodDisruptionBudget } from '../../../kubernetes/kinds/poddisruptionbudget/strategy.ts';
 import { builtInRegistry, subresourceOf } from '../../../kubernetes/kinds/registry.ts';
 import type { Cache, Caches } from '../controller.ts';
+import { selectedBy } from '../label-index.ts';
 import { bareResource, customResources, type ServedResource } from '../served-resources.ts';
 import type { DisruptionKinds } from './keys.ts';
 
@@ -50,7 +51,7 @@ export function observeDisruption(key: string, caches: Caches<DisruptionKinds>):
   const budget = caches.budgets.get(key);
   if (budget === undefined) return null;
   const selector = compileLabelSelector(budget.spec.selector);
-  const pods = caches.pods.by('namespace', namespaceOf(budget)).filter((pod) => matchesLabels(selector, labelsOf(pod)));
+  const pods = selectedBy(caches.pods, namespaceOf(budget), selector);
   return { budget, pods, scale: expectedScale(pods, caches) };
 }
 

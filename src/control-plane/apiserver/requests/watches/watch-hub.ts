@@ -9,6 +9,7 @@
  */
 
 import { assert, must } from '../../../../base/assert.ts';
+import { groupBy } from '../../../../base/group-by.ts';
 import { StatusError } from '../../../../kubernetes/api/status.ts';
 import type { WatchEventType } from '../../../../kubernetes/http/watch-frame.ts';
 import type { Effect } from '../../../../runtime/actor/effect.ts';
@@ -27,6 +28,7 @@ import { converting } from '../../objects/webhooks/converting.ts';
 import type { RequestEnvironment } from '../environment.ts';
 import { errorFrame, eventTypeFor, selectedFrame } from '../handlers/watch.ts';
 import type { OpenRequest } from '../metrics/request-metrics.ts';
+import { listStops } from './long-lists.ts';
 import { SharedChunks } from './shared-chunks.ts';
 import { Watcher } from './watcher.ts';
 
@@ -122,10 +124,11 @@ export class WatchHub {
   flush(): readonly Effect[] {
     const effects: Effect[] = this.#held.size === 0 ? [] : this.#convertHeld();
     if (this.#touched.size === 0) return effects;
-    const chunks = new SharedChunks();
+    const chunks = new SharedChunks(this.#environment);
+    const stops = listStops(this.#touched);
     let flushed: (readonly Effect[])[] = [];
     for (const watcher of this.#touched) {
-      const { effects: sent, isOver } = watcher.flush(chunks);
+      const { effects: sent, isOver } = watcher.flush(chunks, stops.get(watcher));
       flushed.push(sent);
       if (isOver) this.detach(watcher.stream);
       else if (!watcher.isPaced) this.#touched.delete(watcher);
@@ -135,7 +138,9 @@ export class WatchHub {
     // The first effects of all watchers come first, then the second ones. So equal items follow each other.
     for (let index = 0; flushed.length > 0; index += 1) {
       flushed = flushed.filter(({ length }) => length > index);
-      for (const sent of flushed) effects.push(sent[index] as Effect);
+      const round = flushed.map((sent) => sent[index] as Effect);
+      const equals = stops.size === 0 ? [round] : groupBy(round, (sent) => sent.type === 'emit' && sent.body).values();
+      for (const equal of equals) for (const sent of equal) effects.push(sent);
     }
     return effects;
   }
@@ -156,7 +161,7 @@ export class WatchHub {
       if (custom === null) continue;
       const now = this.#environment.catalog.served(info)?.custom;
       if (now?.version.epoch === custom.version.epoch) continue;
-      const { effects: last } = watcher.flush();
+      const { effects: last } = watcher.flush(new SharedChunks(this.#environment));
       effects.push(...last, ...this.end(watcher.stream));
     }
     if (index?.size === 0) this.#byResource.delete(stored);
@@ -201,7 +206,7 @@ export class WatchHub {
     if (end.type === 'returned' || !this.#watchers.has(watcher.stream)) return [];
     if (end.type !== 'threw' || !(end.error instanceof StatusError)) return this.end(watcher.stream);
     watcher.refuse(errorFrame(end.error));
-    return [...watcher.flush().effects, ...this.end(watcher.stream)];
+    return [...watcher.flush(new SharedChunks(this.#environment)).effects, ...this.end(watcher.stream)];
   }
 
   #indexOf(stored: StoredResource): Index {
