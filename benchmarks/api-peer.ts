@@ -6,7 +6,6 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findPackaged } from '../test/support/installed.ts';
 import {
   connectionCounts,
   measureFirstCreates,
@@ -18,7 +17,8 @@ import {
 import { startBareServer } from './bare-server.ts';
 import { startByCommand } from './command-cluster.ts';
 import type { Server } from './h2load.ts';
-import { realAssets, startKubeApiservers } from './kube-apiserver.ts';
+import { findPrograms, startKubeApiservers } from './kube-apiserver.ts';
+import { needProgram } from './programs.ts';
 import { releases, spreadOf, turnsOf } from './rounds.ts';
 import { type Figure, median } from './statistics.ts';
 
@@ -37,15 +37,12 @@ const real = 'kube-apiserver';
 const bare = 'node:https';
 
 export async function benchApiPeer(): Promise<Figure[]> {
-  if (findPackaged('h2load', 'nghttp2-client') === null) {
-    throw new Error('api-peer needs h2load; on Debian, install it with "apt-get install nghttp2-client"');
-  }
-  const assets = realAssets();
-  if (assets === null) return [];
+  needProgram('h2load');
+  const programs = findPrograms();
   const figures: Figure[] = [];
   for (const masters of [1, 3]) {
     const contenders: Contender[] = [
-      { name: real, measure: () => measureServer((folder) => startKubeApiservers(assets, folder, masters)) },
+      { name: real, measure: () => measureServer((folder) => startKubeApiservers(programs, folder, masters)) },
     ];
     for (const { name, root } of releases()) {
       const start: Start = (folder) => startByCommand(masters, 0, ['--data-dir', folder], root);

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { removeTree } from '../src/platform/system/files.ts';
 import { ApiClient } from './api-client.ts';
-import { type ProgramSettings, realAssets, startKubeApiservers } from './kube-apiserver.ts';
+import { findPrograms, type ProgramSettings, type Programs, startKubeApiservers } from './kube-apiserver.ts';
 import { definition, fields } from './large-objects.ts';
 import { type Figure, median } from './statistics.ts';
 
@@ -24,11 +24,10 @@ const phases = ['start', 'CRDs', 'requests', 'all'] as const;
 type Times = Record<(typeof phases)[number], number>;
 
 export async function benchEnvtest(): Promise<Figure[]> {
-  const assets = realAssets();
-  if (assets === null) return [];
+  const programs = findPrograms();
   const times = { real: [] as Times[], prepared: [] as Times[], unprepared: [] as Times[] };
   for (let round = 0; round < rounds; round += 1) {
-    times.real.push(await inFolder((folder) => runSuite(assets, folder, {})));
+    times.real.push(await inFolder((folder) => runSuite(programs, folder, {})));
     times.prepared.push(await inFolder((folder) => runOwnSuite(folder, true)));
     times.unprepared.push(await inFolder((folder) => runOwnSuite(folder, false)));
   }
@@ -45,12 +44,12 @@ async function runOwnSuite(folder: string, isPrepared: boolean): Promise<Times> 
   const env = { ...process.env, THREEMASTER_HOME: join(folder, 'home'), THREEMASTER_STANDBY: isPrepared ? '' : 'off' };
   const assets = execFileSync(process.execPath, ['dist/command.js', 'envtest'], { env, encoding: 'utf8' }).trim();
   if (isPrepared) await delay(compileMs);
-  return runSuite(assets, folder, { env, server: { 'endpoint-reconciler-type': 'lease' } });
+  return runSuite(findPrograms(assets), folder, { env, server: { 'endpoint-reconciler-type': 'lease' } });
 }
 
-async function runSuite(assets: string, folder: string, settings: ProgramSettings): Promise<Times> {
+async function runSuite(programs: Programs, folder: string, settings: ProgramSettings): Promise<Times> {
   const beganMs = performance.now();
-  await using server = await startKubeApiservers(assets, folder, 1, {
+  await using server = await startKubeApiservers(programs, folder, 1, {
     etcd: { 'unsafe-no-fsync': 'true' },
     ...settings,
   });

@@ -7,10 +7,10 @@ import { must } from '../src/base/assert.ts';
 import { putRequest, rangeRequest, rangeResponse } from '../src/store/etcd/messages.ts';
 import { Deadline, realTime } from '../src/waiting/deadline.ts';
 import { waitUntil } from '../src/waiting/wait-until.ts';
-import { hasEtcd } from '../test/external/etcd/etcd-servers.ts';
 import { events, handover, type Load, linearizableRead, put, serializableRead, transaction } from './etcd/loads.ts';
 import { members, type Store, type Subject, subjects } from './etcd/stores.ts';
 import { processorUsOf } from './h2load.ts';
+import { needProgram } from './programs.ts';
 import { spreadOf, turnsOf } from './rounds.ts';
 import { type Figure, median } from './statistics.ts';
 
@@ -39,7 +39,8 @@ const failover = { timing: { electionTimeoutMs: 100, heartbeatMs: 20 }, pauses: 
 const youthMs = 6_500;
 
 export async function benchEtcd(isSynced: boolean): Promise<Figure[]> {
-  if (!hasEtcd) throw new Error('etcd and etcdctl must be installed');
+  needProgram('etcd');
+  needProgram('etcdctl');
   return [...(await throughputs(isSynced)), await crowdHandovers(isSynced), await pausedLeader(isSynced)];
 }
 

@@ -10,6 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { ApiAddress } from './api-client.ts';
+import { needProgram } from './programs.ts';
 import { quantile } from './statistics.ts';
 
 export interface Server extends ApiAddress {
@@ -105,7 +106,7 @@ async function runShares(shares: readonly Share[], flags: readonly string[], fol
   const clients = shares.map(({ connections, requests, paths }, index) => {
     const logFile = join(folder, `${index}.log`);
     const own = [`--clients=${connections}`, `--requests=${requests}`, `--log-file=${logFile}`, '--input-file=-'];
-    return { paths, logFile, exited: run('h2load', [...flags, ...own]) };
+    return { paths, logFile, exited: run(needProgram('h2load'), [...flags, ...own]) };
   });
   // The processes wait for their paths, so that they begin together.
   for (const { paths, exited } of clients) exited.child.stdin?.end(`${paths.join('\n')}\n`);

@@ -2,18 +2,24 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { get } from 'node:https';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { freePort } from '../test/support/free-port.ts';
 import type { ApiAddress } from './api-client.ts';
 import type { Server } from './h2load.ts';
+import { needProgram } from './programs.ts';
 
 const startMs = 60_000;
 /** As often as envtest asks. */
 const lookEveryMs = 100;
+
+/** The paths of the programs. */
+export interface Programs {
+  readonly etcd: string;
+  readonly server: string;
+}
 
 /** Further flags of the programs, and their environment variables. */
 export interface ProgramSettings {
@@ -23,11 +29,11 @@ export interface ProgramSettings {
 }
 
 /**
- * Starts `count` of each of the programs `etcd` and `kube-apiserver` of the folder `assets`. Their files are written to
- * `folder`. Resolves with the address of the first API server, because our balancer also sends all clients to one.
+ * Starts `count` of each of the programs. Their files are written to `folder`. Resolves with the address of the first
+ * API server, because our balancer also sends all clients to one.
  */
 export async function startKubeApiservers(
-  assets: string,
+  programs: Programs,
   folder: string,
   count: number,
   { etcd = {}, server = {}, env = {} }: ProgramSettings = {},
@@ -45,7 +51,7 @@ export async function startKubeApiservers(
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   await writeFile(key, privateKey.export({ type: 'sec1', format: 'pem' }), { mode: 0o600 });
   const etcds = members.map(({ name, client, peer }) =>
-    run(join(assets, 'etcd'), env, {
+    run(programs.etcd, env, {
       name,
       'data-dir': join(folder, `${name}-etcd`),
       'listen-client-urls': client,
@@ -57,7 +63,7 @@ export async function startKubeApiservers(
     }),
   );
   const servers = members.map(({ name, client, port }) =>
-    run(join(assets, 'kube-apiserver'), env, {
+    run(programs.server, env, {
       'etcd-servers': client,
       'cert-dir': join(folder, name),
       'bind-address': '127.0.0.1',
@@ -79,7 +85,7 @@ export async function startKubeApiservers(
   for (let waitedMs = 0; (await Promise.all(addresses.map(isReady))).includes(false); waitedMs += lookEveryMs) {
     if (waitedMs > startMs || servers.some(({ exitCode }) => exitCode !== null)) {
       await stop();
-      throw new Error(`the kube-apiserver in ${assets} did not become ready`);
+      throw new Error(`${programs.server} did not become ready`);
     }
     await delay(lookEveryMs);
   }
@@ -96,20 +102,18 @@ async function kill(child: ChildProcess): Promise<void> {
   if (child.kill('SIGKILL')) await once(child, 'exit');
 }
 
-/** Returns the folder with the real programs, or null after it has said how to name one. */
-export function realAssets(): string | null {
-  const assets = process.env['KUBEBUILDER_ASSETS'] ?? '';
-  if (['etcd', 'kube-apiserver'].every((program) => existsSync(join(assets, program)))) return assets;
-  process.stdout.write('skipped: set KUBEBUILDER_ASSETS to a folder with etcd and kube-apiserver\n');
-  return null;
+/** Looks in the folder `assets`, and then in the user's PATH. Throws MissingProgramError. */
+export function findPrograms(assets = process.env['KUBEBUILDER_ASSETS'] ?? ''): Programs {
+  const folder = assets === '' ? '' : resolve(assets);
+  return { server: needProgram('kube-apiserver', folder), etcd: needProgram('etcd', folder) };
 }
 
 function isReady({ url, token }: ApiAddress): Promise<boolean> {
   // The server has just signed its own certificate.
   const options = { rejectUnauthorized: false, headers: { authorization: `Bearer ${token}` } };
-  return new Promise((resolve) => {
-    get(`${url}/readyz`, options, (response) => resolve(response.resume().statusCode === 200)).on('error', () =>
-      resolve(false),
+  return new Promise((done) => {
+    get(`${url}/readyz`, options, (response) => done(response.resume().statusCode === 200)).on('error', () =>
+      done(false),
     );
   });
 }

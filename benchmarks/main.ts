@@ -16,6 +16,7 @@ import { benchDemoMemory, benchMemory, benchMemoryPlateau } from './memory.ts';
 import { benchPodConnections } from './pod-connections.ts';
 import { benchPodsAgain } from './pods.ts';
 import { benchPostgres, benchPostgresMemory } from './postgres.ts';
+import { MissingProgramError } from './programs.ts';
 import { benchRedis } from './redis.ts';
 import { benchIdleNodes, benchPodCost, benchScale } from './scale.ts';
 import { benchSimulatedPods, benchSimulatedPodsMemory } from './simulated-pods.ts';
@@ -63,7 +64,8 @@ const onRequest: typeof benchmarks = {
 };
 
 const all = { ...benchmarks, ...onRequest };
-const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(benchmarks);
+const areNamed = process.argv.length > 2;
+const names = areNamed ? process.argv.slice(2) : Object.keys(benchmarks);
 const programs = names.includes('user-bugs') ? userBugNames() : [];
 const unknown = names.filter((name) => !(name in all || programs.includes(name)));
 if (unknown.length > 0) {
@@ -73,9 +75,15 @@ if (unknown.length > 0) {
 const results: Record<string, Figure[]> = {};
 for (const [name, run] of Object.entries(all)) {
   if (!names.includes(name)) continue;
-  results[name] = await run();
-  printFigures(name, results[name] as Figure[]);
+  try {
+    results[name] = await run();
+    printFigures(name, results[name] as Figure[]);
+  } catch (error) {
+    if (!(error instanceof MissingProgramError)) throw error;
+    process.stderr.write(`\nThe benchmark ${name} was not run, because ${error.message}\n`);
+    if (areNamed) process.exitCode = 1;
+  }
 }
 const machine = { node: process.version, cores: cpus().length, model: cpus()[0]?.model ?? '' };
 process.stdout.write(`\n${JSON.stringify({ machine, results })}\n`);
-process.exit(0);
+process.exit();

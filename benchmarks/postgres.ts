@@ -6,7 +6,9 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { assert } from '../src/base/assert.ts';
 import { stress } from '../src/lab.ts';
+import { postgresFolder } from '../test/support/installed-postgres.ts';
 import { childProcesses, dataFolders, servers } from '../test/support/server-leftovers.ts';
+import { needProgram } from './programs.ts';
 import { type Figure, medianOf } from './statistics.ts';
 
 const transactionsPerSecond = 5;
@@ -15,6 +17,7 @@ const tickMs = 10;
 let lastSeed = 0;
 
 export async function benchPostgres(): Promise<Figure[]> {
+  needPostgres();
   const serverMs = async (): Promise<number> => {
     const before = childrenCpuMs();
     await run(40);
@@ -27,6 +30,7 @@ export async function benchPostgres(): Promise<Figure[]> {
 }
 
 export async function benchPostgresMemory(): Promise<Figure[]> {
+  needPostgres();
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as () => void;
   const figures: Figure[] = [];
@@ -45,6 +49,11 @@ export async function benchPostgresMemory(): Promise<Figure[]> {
     figures.push(...Object.entries(counts).map(([unit, value]) => ({ name: `after ${runs} runs`, value, unit })));
   }
   return figures;
+}
+
+function needPostgres(): void {
+  needProgram('postgres', postgresFolder);
+  needProgram('cc');
 }
 
 async function run(transactions: number): Promise<void> {

@@ -8,6 +8,7 @@ import { assert } from '../src/base/assert.ts';
 import { stress } from '../src/lab.ts';
 import { childProcesses } from '../test/support/server-leftovers.ts';
 import { childrenCpuMs } from './postgres.ts';
+import { needProgram } from './programs.ts';
 import { type Figure, median, processorMsOf } from './statistics.ts';
 
 const storeUrl = pathToFileURL('test/external/redis/store.mjs').href;
@@ -29,6 +30,7 @@ const service = `import { createServer } from 'node:http';
   }).listen(80);`;
 
 export async function benchRedis(): Promise<Figure[]> {
+  for (const name of ['redis-server', 'redis-cli', 'cc'] as const) needProgram(name);
   const folder = mkdtempSync(join(tmpdir(), 'threemaster-bench-'));
   const module = join(folder, 'counter.mjs');
   writeFileSync(module, service);

@@ -14,8 +14,10 @@ function find(): Installation | null {
 }
 
 const found = has('linux') ? find() : null;
+/** Debian keeps the programs outside of the PATH. */
+export const postgresFolder = found?.folder ?? '/usr/lib/postgresql';
 const isComplete = (): boolean =>
-  findPackaged(join(found?.folder ?? '/usr/lib/postgresql', 'postgres'), 'postgresql') !== null &&
+  findPackaged(join(postgresFolder, 'postgres'), 'postgresql') !== null &&
   findPackaged('cc', 'build-essential') !== null;
 
 /** Null if its tests must be skipped. */

@@ -12,8 +12,12 @@ import { findPackaged } from '../../support/installed.ts';
 const environment = { ...process.env, ETCDCTL_API: '3' };
 const healthChecksMax = 10;
 
+/** The members get an empty environment, in which a name would not be looked up in the user's PATH. */
+const etcd = findPackaged('etcd', 'etcd-server');
+const etcdctl = findPackaged('etcdctl', 'etcd-client');
+
 /** Whether this machine has the programs `etcd` and `etcdctl`. */
-export const hasEtcd = [findPackaged('etcd', 'etcd-server'), findPackaged('etcdctl', 'etcd-client')].every(Boolean);
+export const hasEtcd = etcd !== null && etcdctl !== null;
 
 if (!hasEtcd) process.stderr.write('skipped: tests with a real etcd need the programs etcd and etcdctl\n');
 
@@ -109,7 +113,7 @@ export class EtcdServers implements AsyncDisposable {
 
   /** Starts a member, or starts it again with its data. */
   run(index: number): void {
-    this.#members[index] = spawn('etcd', this.#flags[index] ?? [], { stdio: 'ignore', env: {} });
+    this.#members[index] = spawn(etcd ?? 'etcd', this.#flags[index] ?? [], { stdio: 'ignore', env: {} });
   }
 
   async kill(index: number): Promise<void> {
@@ -145,7 +149,7 @@ export class EtcdServers implements AsyncDisposable {
   async ctl(...words: string[]): Promise<string> {
     const secure = this.tls === null ? [] : clientFlags(this.#folder);
     const flags = ['--endpoints', this.endpoints.join(','), '--command-timeout', '20s', ...secure];
-    const { stdout } = await promisify(execFile)('etcdctl', [...flags, ...words], { env: environment });
+    const { stdout } = await promisify(execFile)(etcdctl ?? 'etcdctl', [...flags, ...words], { env: environment });
     return stdout.trim();
   }
 
