@@ -46,8 +46,8 @@ export class Mailbox {
   readonly stash = new Stash<InputBody>();
   readonly #keepsOrder: boolean;
   readonly #messages = new RingBuffer<Queued>(mailboxInputsMax);
-  /** The statuses among the messages whose watches have not ended. */
-  #statuses: Set<Queued> | undefined;
+  /** The statuses among the messages whose watches have not ended, by the watched path. */
+  #statuses: Map<string, Set<Queued>> | undefined;
   #supervision: Queued[] = [];
   #stop: Queued | null = null;
   /** The bytes of the queued messages that count in no window. */
@@ -69,28 +69,39 @@ export class Mailbox {
 
   /** Adds an input to the lane for its type. Returns false if the lane is full. */
   push(queued: Queued): boolean {
-    const { type } = queued.input;
+    const { input } = queued;
+    const { type } = input;
     if (queued.link === null && !this.#messages.isFull()) this.#ownBytes += queued.bytes;
     if (type !== 'stop' && type !== 'watched' && type !== 'reconfigured') return this.#messages.push(queued);
     if (this.#keepsOrder && type !== 'reconfigured' && this.#messages.push(queued)) {
-      if (type === 'watched') this.#statuses = (this.#statuses ?? new Set<Queued>()).add(queued);
+      if (type === 'watched') this.#noteStatus(input.path, queued);
     } else if (type === 'stop') this.#stop ??= queued;
     else this.#supervision.push(queued);
     return true;
+  }
+
+  #noteStatus(path: string, queued: Queued): void {
+    this.#statuses ??= new Map();
+    this.#statuses.set(path, (this.#statuses.get(path) ?? new Set<Queued>()).add(queued));
+  }
+
+  #forgetStatus(path: string, queued: Queued): void {
+    const others = this.#statuses?.get(path);
+    if (others?.delete(queued) === true && others.size === 0) this.#statuses?.delete(path);
   }
 
   /** Drops the waiting reports of a watch that has ended. A later watch of the path must not get them. */
   dropWatched(path: string): void {
     const isOfWatch = ({ input }: Queued): boolean => input.type === 'watched' && input.path === path;
     this.#supervision = this.#supervision.filter((queued) => !isOfWatch(queued));
-    for (const queued of this.#statuses ?? []) if (isOfWatch(queued)) this.#statuses?.delete(queued);
+    this.#statuses?.delete(path);
   }
 
   /** Returns the next input, or undefined if there is none. */
   peek(): Queued | undefined {
     if (this.#stop !== null || this.#supervision.length > 0) return this.#stop ?? this.#supervision[0];
     for (let next = this.#messages.at(0); next !== undefined; next = this.#messages.at(0)) {
-      if (next.input.type !== 'watched' || this.#statuses?.has(next) === true) return next;
+      if (next.input.type !== 'watched' || this.#statuses?.get(next.input.path)?.has(next) === true) return next;
       this.#messages.shift();
     }
     return undefined;
@@ -103,7 +114,7 @@ export class Mailbox {
     if (next === this.#stop) this.#stop = null;
     else if (this.#supervision.length > 0) this.#supervision.shift();
     else this.#messages.shift();
-    if (next.input.type === 'watched') this.#statuses?.delete(next);
+    if (next.input.type === 'watched') this.#forgetStatus(next.input.path, next);
   }
 
   /** Removes and returns the next input, or undefined if there is none. */
