@@ -43,11 +43,12 @@ export class ActorFaultInjector {
   /** Replaces the rules. */
   set(all: readonly ActorFaultRule[]): void {
     const { actorFaults, lifecycle, children } = this.#options;
+    const hadPauses = actorFaults.hasPauses;
     if (!actorFaults.set(all)) return;
     this.#runsUntilMs = new WeakMap();
     for (const cell of this.#resting.keys()) this.#endRest(cell);
     // Parents come before their children.
-    for (const cell of lifecycle.cells()) this.#setStatus(cell);
+    if (hadPauses || actorFaults.hasPauses) for (const cell of lifecycle.cells()) this.#setStatus(cell);
     children.apply(all);
   }
 

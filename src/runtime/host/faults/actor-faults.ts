@@ -2,7 +2,8 @@
  * Faults of single actors. They belong to paths, so they also apply to actors that start later. A pause or a slowdown
  * also applies to the descendants of its actor, on any thread.
  */
-import { isWithin } from '../../actor/address.ts';
+import { groupBy } from '../../../base/group-by.ts';
+import { parentOf } from '../../actor/address.ts';
 import { type DutyCycle, restMs, slowestOf } from './slow-processor.ts';
 
 /** A `kill` rule applies only to children, because the cluster itself keeps its top-level actors down. */
@@ -14,27 +15,34 @@ export class ActorFaultRules {
   /** The actors that were paused by a call to this host. Such a pause ends with a kill of the actor. */
   readonly suspended = new Set<string>();
   #rules: readonly ActorFaultRule[] = [];
-  #slow: readonly Extract<ActorFaultRule, { type: 'slow' }>[] = [];
+  /** Is built at the first use, because many changes of the rules can come between two inputs of a thread. */
+  #byPath: ReadonlyMap<string, readonly ActorFaultRule[]> | undefined;
+  #hasPauses = false;
+
+  get hasPauses(): boolean {
+    return this.#hasPauses;
+  }
 
   /** Replaces the rules. Returns false if there were none and are none. */
   set(rules: readonly ActorFaultRule[]): boolean {
     const isChange = rules.length + this.#rules.length > 0;
     this.#rules = rules;
-    this.#slow = rules.filter((rule) => rule.type === 'slow');
+    this.#byPath = undefined;
+    this.#hasPauses = rules.some(({ type }) => type === 'pause');
     return isChange;
   }
 
   isKilled(path: string): boolean {
-    return this.#rules.some((rule) => rule.type === 'kill' && rule.path === path);
+    return this.#rules.length > 0 && this.#rulesAt(path).some(({ type }) => type === 'kill');
   }
 
   isPaused(path: string): boolean {
-    return this.suspended.has(path) || this.#rules.some((rule) => rule.type === 'pause' && isWithin(path, rule.path));
+    return this.suspended.has(path) || (this.#hasPauses && this.#covering(path).some(({ type }) => type === 'pause'));
   }
 
   /** Returns how long an actor has to rest from now on, or 0 if it can run. */
   restMs(path: string, nowMs: number): number {
-    return this.#slow.length === 0 ? 0 : restMs(this.#cyclesOf(path), nowMs);
+    return this.#rules.length === 0 ? 0 : restMs(this.#cyclesOf(path), nowMs);
   }
 
   /** Returns how long a slowed actor runs in each period. */
@@ -43,6 +51,17 @@ export class ActorFaultRules {
   }
 
   #cyclesOf(path: string): readonly DutyCycle[] {
-    return this.#slow.filter((rule) => isWithin(path, rule.path));
+    return this.#covering(path).filter((rule) => rule.type === 'slow');
+  }
+
+  /** Returns the rules of a path and of its ancestors. */
+  #covering(path: string): readonly ActorFaultRule[] {
+    const parent = parentOf(path);
+    return parent === undefined ? this.#rulesAt(path) : [...this.#covering(parent), ...this.#rulesAt(path)];
+  }
+
+  #rulesAt(path: string): readonly ActorFaultRule[] {
+    this.#byPath ??= groupBy(this.#rules, (rule) => rule.path);
+    return this.#byPath.get(path) ?? [];
   }
 }

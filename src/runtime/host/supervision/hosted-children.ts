@@ -115,9 +115,10 @@ export class HostedChildren {
   apply(all: readonly ActorFaultRule[]): void {
     const { kernel, lifecycle, actorFaults } = this.#options;
     for (const { type, path } of all) {
+      if (type !== 'kill') continue;
       const cell = kernel.cellAt(path) ?? lifecycle.restartingAt(path);
       const hosted = this.#hosted.get(path);
-      if (type !== 'kill' || cell === undefined || hosted === undefined) continue;
+      if (cell === undefined || hosted === undefined) continue;
       if (!cell.isStopping) this.#keepDown(hosted, { ...cell.spec, incarnation: cell.self.incarnation + 1 });
       lifecycle.kill(path);
     }
