@@ -8,6 +8,7 @@ import type { Random } from '../../../base/random.ts';
 import { isWithin, memberOf } from '../../actor/address.ts';
 import { retransmissionMs } from '../../actor/limits.ts';
 import type { Refusal } from './host-faults.ts';
+import { RuleIndex } from './rule-index.ts';
 import { StreamLags } from './stream-lags.ts';
 
 export interface FaultRule {
@@ -56,6 +57,7 @@ export class FaultPlane {
   readonly lags: StreamLags;
   refusals: readonly Refusal[] = [];
   #rules: readonly FaultRule[] = [];
+  #index = new RuleIndex<FaultRule>([]);
 
   constructor(random: Random) {
     this.#random = random;
@@ -73,6 +75,7 @@ export class FaultPlane {
 
   setRules(rules: readonly FaultRule[]): void {
     this.#rules = rules;
+    this.#index = new RuleIndex(rules);
   }
 
   /** Decides about one message. `datagram` is true for a tell, which can also be duplicated and reordered. */
@@ -81,7 +84,7 @@ export class FaultPlane {
     let delayMs = 0;
     let copies: 1 | 2 = 1;
     let reorder = false;
-    for (const rule of this.#rules) {
+    for (const rule of this.#index.candidates(from, to)) {
       if (!applies(rule, from, to)) continue;
       if (rule.drop !== undefined && this.#random.chance(rule.drop)) {
         if (rule.drop === 1 || !usesTcp(rule, from, to)) return { copies: 0, delayMs: 0, reorder: false, rule };
@@ -109,7 +112,7 @@ export class FaultPlane {
 
   /** Returns whether all messages from one end to the other are lost. */
   isCut(from: string, to: string): boolean {
-    return isCut(this.#rules, from, to);
+    return isCut(this.#index.candidates(from, to), from, to);
   }
 
   /** Returns how often a packet that was lost has to be sent again. */
