@@ -7,6 +7,7 @@ import { isWithin, memberOf, parentOf } from '../../runtime/actor/address.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import { spawnedEntry } from '../../runtime/fabric/topology.ts';
 import { type FaultRule, isCut } from '../../runtime/host/faults/link-faults.ts';
+import { RuleIndex } from '../../runtime/host/faults/rule-index.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import { type Conversation, conversationsOf } from '../topology/conversations.ts';
 import { apiServerPath, balancerPath, controllersPath, storePath } from '../topology/names.ts';
@@ -98,7 +99,8 @@ export class FaultReach {
   }
 
   #hitsProgram(rules: readonly FaultRule[]): boolean {
-    return this.#faults.pods.reachesProgram(this.#faults.links.forPods(rules));
+    const { pods, links } = this.#faults;
+    return pods.knowsPrograms && pods.reachesProgram(links.forPods(rules));
   }
 
   #unusedLink(rules: readonly FaultRule[]): string {
@@ -108,11 +110,12 @@ export class FaultReach {
   }
 
   #hits(rules: readonly FaultRule[], isUsed: (conversation: Conversation) => boolean): boolean {
-    const cuts = this.#faults.links.placed(rules).map((rule) => ({ ...rule, drop: 1 }));
+    const placed = this.#faults.links.placed(rules);
+    const cuts = new RuleIndex(placed.map((rule) => (rule.drop === 1 ? rule : { ...rule, drop: 1 })));
     const ends = [...new Set(rules.flatMap(({ from, to }) => [from, to]))];
     const children = ends.filter((name) => this.#faults.children.isChild(name));
     for (const each of conversationsOf(this.#launcher.topology, ends.map(memberOf), children))
-      if (isCut(cuts, each.from, each.to) && isUsed(each)) return true;
+      if (isCut(cuts.candidates(each.from, each.to), each.from, each.to) && isUsed(each)) return true;
     return false;
   }
 

@@ -118,9 +118,10 @@ export class LinkFaults {
   /** Gives the active rules to all threads. Must also be called when an actor begins to live on a member. */
   async refresh(): Promise<void> {
     const named = this.#lists().flatMap(([rules, fault]) => rules.map((rule) => ({ fault, ...rule })));
+    const { pods } = this.#faults;
     await Promise.all([
       this.#sources.fabric.setFaults(this.placed(named)),
-      this.#faults.pods.setRules(this.forPods(this.rules())),
+      pods.setRules(pods.hasPrograms ? this.forPods(this.rules()) : []),
     ]);
   }
 
@@ -181,6 +182,7 @@ export class LinkFaults {
    */
   #warnOfMisses(fault: string, lists: readonly (readonly FaultRule[])[]): void {
     const { pods } = this.#faults;
+    if (!pods.knowsPrograms) return;
     for (const rules of lists.filter(({ length }) => length > 0)) {
       const misses = pods.missesOf({ type: 'links', rules: this.forPods(rules) });
       const known = this.#missed.get(rules);
