@@ -1,6 +1,6 @@
 /** Waits for the state of objects, like `kubectl wait`. A wait outlasts the failure of API servers and the store. */
 
-import { filter, firstValueFrom, map, Observable, race } from 'rxjs';
+import { catchError, filter, firstValueFrom, map, NEVER, Observable, race } from 'rxjs';
 import { stoppedText } from '../../base/wait-messages.ts';
 import type { KubernetesObject } from '../../kubernetes/api/kubernetes-object.ts';
 import type { KubeObject } from '../../kubernetes/api/object-meta.ts';
@@ -27,6 +27,8 @@ export type WaitCondition<T = KubernetesObject> = string | ((object: T) => boole
 const waitTimeoutMs = 60_000;
 /** A process that has started needs a few turns of its event loop to listen. */
 const listeningMs = 10;
+/** A watch can lag or be silent, so a wait for a deletion reads its object again after this time. */
+const rereadMs = 500;
 const noReply = 'no API server has responded';
 
 /** Resolves with the object when the condition is met. Rejects with WaitTimeoutError. */
@@ -75,6 +77,7 @@ export function waitUntilDeleted(client: ProgramClient, reference: string, optio
   return waitWhileObstructed(client, `${reference} to be deleted`, options, async (deadline) => {
     try {
       const last = await client.api.get(reference, { ...options, ...remainderOf(deadline) });
+      await untilChanged(client, reference, last, Math.min(Math.ceil(deadline.remainingMs), rereadMs));
       const { finalizers = [], deletionTimestamp } = last.metadata;
       if (deletionTimestamp === undefined) return { last, why: 'nobody has requested its deletion' };
       return {
@@ -86,6 +89,24 @@ export function waitUntilDeleted(client: ProgramClient, reference: string, optio
       throw error;
     }
   });
+}
+
+/** Resolves when a watch shows that the object is gone or is not `last` any more, or else after `timeoutMs`. */
+async function untilChanged(
+  { api, parts: { fabric } }: ProgramClient,
+  reference: string,
+  { metadata: { namespace = '', resourceVersion } }: KubernetesObject,
+  timeoutMs: number,
+): Promise<void> {
+  const changes$ = api.watch(reference, { namespace }).pipe(
+    // A bookmark comes first only if there is no object.
+    filter(({ type, object }, index) =>
+      type === 'BOOKMARK' ? index === 0 : type === 'DELETED' || object.metadata.resourceVersion !== resourceVersion,
+    ),
+    // Some resources cannot be watched.
+    catchError(() => NEVER),
+  );
+  await fabric.drive(firstValueFrom(race(changes$, expiry(fabric, timeoutMs)), { defaultValue: null }));
 }
 
 /**

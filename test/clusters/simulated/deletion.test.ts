@@ -1,5 +1,5 @@
 /** Each finalizer that the cluster adds has a controller that removes it. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { deletableResources } from '../../../src/control-plane/controllers/served-resources.ts';
 import { Cluster } from '../../../src/index.ts';
 import { apiVersionOf } from '../../../src/kubernetes/api/group-version.ts';
@@ -70,4 +70,19 @@ test.each([
   expect(await cluster.api.list('vac')).toHaveLength(1);
   await cluster.api.delete(`${kind}/gold`);
   await cluster.waitForDeleted('vac/gold');
+});
+
+test('a wait for a deletion sends few requests, and still ends soon after it', async () => {
+  await using cluster = await Cluster.start(options);
+  const metadata = { name: 'held', finalizers: ['example.com/hold'] };
+  await cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata });
+  await cluster.api.delete('configmap/held');
+  const get = vi.spyOn(cluster.api, 'get');
+  const deleted = cluster.waitForDeleted('configmap/held');
+  await cluster.sleep(1_200);
+  expect(get.mock.calls.length).toBeLessThanOrEqual(3);
+  await cluster.api.patch('configmap/held', { metadata: { finalizers: null } });
+  const goneMs = cluster.nowMs();
+  await deleted;
+  expect(cluster.nowMs() - goneMs).toBeLessThan(50);
 });
