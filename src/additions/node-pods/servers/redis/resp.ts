@@ -10,23 +10,50 @@ export interface Message {
   readonly value: Value;
 }
 
-type Parsed = Message & { readonly end: number };
+/** A value without parts, or the head of an aggregate, such as an array, with the number of values that follow. */
+type Token = Message & { readonly count?: number; readonly end: number };
 
-export class RespReader extends MessageSplitter<Message> {
-  constructor() {
-    super(parse);
+interface Aggregate extends Message {
+  readonly value: Value[];
+  readonly count: number;
+}
+
+/** Reads each byte once, however many chunks an aggregate has. */
+export class RespReader {
+  readonly #tokens = new MessageSplitter<Token>(parse);
+  /** The aggregates that are not complete, the innermost last. */
+  readonly #open: Aggregate[] = [];
+
+  /** Returns the messages that these bytes complete. Throws RangeError if the stream is of another protocol. */
+  take(chunk: Buffer): readonly Message[] {
+    return this.#tokens.take(chunk).flatMap((token) => this.#add(token) ?? []);
+  }
+
+  /** Returns the message that a token completes, or null. */
+  #add({ type, value, count = 0 }: Token): Message | null {
+    if (count > 0) {
+      this.#open.push({ type, value: [], count });
+      return null;
+    }
+    let complete: Message = { type, value };
+    for (let outer = this.#open.at(-1); outer !== undefined; outer = this.#open.at(-1)) {
+      if (outer.value.push(complete.value) < outer.count) return null;
+      this.#open.pop();
+      complete = { type: outer.type, value: outer.value };
+    }
+    return complete;
   }
 }
 
-/** For a value that is not complete, returns the least length that `bytes` must have. */
-function parse(bytes: Buffer, at: number): Parsed | number {
+/** For a token that is not complete, returns the least length that `bytes` must have. */
+function parse(bytes: Buffer, at: number): Token | number {
   if (at >= bytes.length) return at + 1;
   const type = bytes.toString('latin1', at, at + 1);
   if (!'+-:,#(_$=!*~>%'.includes(type)) throw new RangeError(`a value of RESP cannot begin with byte ${bytes[at]}`);
   const lineEnd = bytes.indexOf('\r\n', at);
   if (lineEnd < 0) return bytes.length + 1;
   const line = bytes.toString('utf8', at + 1, lineEnd);
-  let end = lineEnd + 2;
+  const end = lineEnd + 2;
   if (type === '_' || ('$*'.includes(type) && line === '-1')) return { type, value: null, end };
   if (type === ':' && Number.isSafeInteger(Number(line))) return { type, value: Number(line), end };
   if ('+-:,#('.includes(type)) return { type, value: line, end };
@@ -36,12 +63,5 @@ function parse(bytes: Buffer, at: number): Parsed | number {
     return end + length + 2 > bytes.length
       ? end + length + 2
       : { type, value: bytes.subarray(end, end + length), end: end + length + 2 };
-  const value: Value[] = [];
-  while (value.length < length * (type === '%' ? 2 : 1)) {
-    const item = parse(bytes, end);
-    if (typeof item === 'number') return item;
-    value.push(item.value);
-    end = item.end;
-  }
-  return { type, value, end };
+  return { type, value: [], count: length * (type === '%' ? 2 : 1), end };
 }

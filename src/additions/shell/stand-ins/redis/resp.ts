@@ -44,32 +44,63 @@ const depthMax = 8;
 /** The message is incomplete. */
 const open = Symbol('open');
 
-/** Decodes messages from pieces of bytes. */
+/** The head of a list, whose parts follow. */
+class List {
+  readonly parts: Reply[] = [];
+  readonly length: number;
+
+  constructor(length: number) {
+    this.length = length;
+  }
+}
+
+/** Decodes messages from pieces of bytes, and reads each part of a list only once. */
 export class Decoder {
   #text = '';
   #at = 0;
+  #waiting = 0;
+  /** The lists that are not complete, the innermost last. */
+  readonly #lists: List[] = [];
 
   push(bytes: Uint8Array): void {
     this.#text = this.#text.slice(this.#at) + Buffer.from(bytes).toString('latin1');
     this.#at = 0;
-    if (this.#text.length > messageCharactersMax) throw new Failure('ERR Protocol error: too big message');
+    this.#waiting += bytes.length;
+    if (this.#waiting > messageCharactersMax) throw new Failure('ERR Protocol error: too big message');
   }
 
   /** The number of bytes after the last message. */
   get waiting(): number {
-    return this.#text.length - this.#at;
+    return this.#waiting;
   }
 
   /** Returns the next message, or undefined if it is incomplete. Throws Failure for an invalid one. */
   next(): Reply | undefined {
-    const start = this.#at;
-    const value = this.#value(0);
-    if (value !== open) return value;
-    this.#at = start;
-    return undefined;
+    for (;;) {
+      const start = this.#at;
+      const token = this.#token();
+      if (token === open) {
+        this.#at = start;
+        return undefined;
+      }
+      if (token instanceof List) this.#lists.push(token);
+      const message = token instanceof List ? open : this.#complete(token);
+      if (message === open) continue;
+      this.#waiting = this.#text.length - this.#at;
+      return message;
+    }
   }
 
-  #value(depth: number): Reply | typeof open {
+  /** Adds a value to the innermost list, and returns the message if that completes it. */
+  #complete(value: Reply): Reply | typeof open {
+    const list = this.#lists.at(-1);
+    if (list === undefined) return value;
+    if (list.parts.push(value) < list.length) return open;
+    this.#lists.pop();
+    return this.#complete(list.parts);
+  }
+
+  #token(): Reply | List | typeof open {
     const end = this.#text.indexOf('\n', this.#at);
     if (end < 0) return open;
     const line = this.#text.slice(this.#at, end).replace(/\r$/, '');
@@ -94,9 +125,9 @@ export class Decoder {
       case '*':
       case '~':
       case '>':
-        return this.#list(countOf(rest, partsMax, 'multibulk'), depth);
+        return this.#list(countOf(rest, partsMax, 'multibulk'));
       case '%':
-        return this.#list(2 * countOf(rest, partsMax, 'multibulk'), depth);
+        return this.#list(2 * countOf(rest, partsMax, 'multibulk'));
       default:
         // Inline commands: users can type plain text.
         return line
@@ -115,16 +146,10 @@ export class Decoder {
     return text;
   }
 
-  #list(length: number, depth: number): readonly Reply[] | null | typeof open {
-    if (depth > depthMax) throw new Failure('ERR Protocol error: nested too deeply');
+  #list(length: number): Reply | List {
+    if (this.#lists.length > depthMax) throw new Failure('ERR Protocol error: nested too deeply');
     if (length < 0) return null;
-    const parts: Reply[] = [];
-    for (let index = 0; index < length; index += 1) {
-      const part = this.#value(depth + 1);
-      if (part === open) return open;
-      parts.push(part);
-    }
-    return parts;
+    return length === 0 ? [] : new List(length);
   }
 }
 
