@@ -1,7 +1,9 @@
 /** The places that a run's messages show. */
+import { serialize } from 'node:v8';
 import { expect, test } from 'vitest';
 import { PlaceLog } from '../../../src/lab/fuzz/core/place-log.ts';
 import { operation } from '../../../src/runtime/host/delivery/envelope.ts';
+import { growthOfCalls, linear, numbersBelow } from '../../support/work-growth.ts';
 
 function logOf(take: (log: PlaceLog) => void, before: (log: PlaceLog) => void = () => {}): PlaceLog {
   const log = new PlaceLog(() => {});
@@ -48,4 +50,14 @@ test('the places of pods have names that do not depend on the seed', () => {
   );
   expect(namesOf(log, 'pod')).toEqual(['pod/db-0 in shop', 'pod/web-* #1', 'pod/web-* #2', 'every pod']);
   expect(namesOf(log, 'workload')).toEqual(['pod/db-* in shop', 'pod/web-*']);
+});
+
+test('the places of ten times the pods need ten times the work and the memory', () => {
+  const placesOf = (size: number) => {
+    const pods = numbersBelow(size).map((index) => `pod/web-56f545dcf4-b${1_000 + index}`);
+    return logOf((log) => pods.forEach((pod) => void note(log, pod, 'start', 'on node-0'))).seen([]).places;
+  };
+  expect(growthOfCalls(20, String.prototype, 'replace', placesOf)).toBeLessThan(linear);
+  const bytesOf = (size: number): number => serialize(placesOf(size)).length;
+  expect(bytesOf(200) / bytesOf(20)).toBeLessThan(linear);
 });

@@ -198,10 +198,12 @@ const memberColumns: readonly Column[] = [
   {
     name: 'cut off from the other pods',
     at: ['pod'],
-    fits: ({ others }) => others.length > 0,
+    fits: ({ members: [pod], others }) => others.some((other) => other !== pod),
     outlasts: 'all timeouts',
     endsLeases: true,
-    actions: ({ place, forMs }) => [{ partition: [place.members, place.others], ...lasting(forMs) }],
+    actions: ({ place: { members: pod, others }, forMs }) => [
+      { partition: [pod, others.filter((other) => !pod.includes(other))], ...lasting(forMs) },
+    ],
   },
   {
     name: 'cut off from the masters',

@@ -47,6 +47,8 @@ interface Kind {
   readonly repliesMs: number[];
 }
 
+type MemberPlace = (type: PlaceType, member: string, details: Partial<Place>) => Place;
+
 interface LeaseTerms {
   readonly ttlSeconds?: number;
   readonly spec?: { readonly leaseDurationSeconds?: number };
@@ -151,16 +153,19 @@ export class PlaceLog {
     const holders = [...this.#ttlsMs.keys()].filter(exists);
     const rivals = holders.slice(0, rivalsMax + 1);
     const servers = [...this.#servers];
+    const names = stableNames([...this.#pods.keys()]);
+    const memberPlace: MemberPlace = (type, member, details) =>
+      placeOf(type, names.get(member) ?? member, { members: [member], nodes: this.#nodesOf([member]), ...details });
     const places = [
       ...requests,
-      ...this.#podPlaces(),
+      ...this.#podPlaces(memberPlace),
       ...[...spawned, ...(actors.length > spawned.length ? ['random child'] : [])].map((name) =>
         placeOf('actor', name),
       ),
       ...(hasClients ? [placeOf('client', 'random client')] : []),
-      ...watchers.map(([member, server]) => this.#memberPlace('watcher', member, { servers: [server] })),
+      ...watchers.map(([member, server]) => memberPlace('watcher', member, { servers: [server] })),
       ...holders.map((member) =>
-        this.#memberPlace('holder', member, {
+        memberPlace('holder', member, {
           others: rivals.filter((other) => other !== member).slice(0, rivalsMax),
         }),
       ),
@@ -175,18 +180,13 @@ export class PlaceLog {
     };
   }
 
-  #memberPlace(type: PlaceType, member: string, details: Partial<Place>): Place {
-    return placeOf(type, this.#nameOf(member), { members: [member], nodes: this.#nodesOf([member]), ...details });
-  }
-
-  #podPlaces(): readonly Place[] {
+  #podPlaces(memberPlace: MemberPlace): readonly Place[] {
     const pods = [...this.#pods].toSorted(([left], [right]) => (left < right ? -1 : 1));
     const members = pods.map(([pod]) => pod);
     const firstPods = this.#firstPods(members);
     const places = pods.flatMap(([pod, details]) => {
-      const others = members.filter((other) => other !== pod);
       const atMs = this.#startsMs.get(pod);
-      const place = this.#memberPlace('pod', pod, { others, atMs: atMs ?? 0, ...details });
+      const place = memberPlace('pod', pod, { others: members, atMs: atMs ?? 0, ...details });
       const start = { ...place, type: 'start', name: `start of ${place.name}` } as const;
       return [{ ...place, isOfRoutine: firstPods.has(pod) }, ...(atMs === undefined ? [] : [start])];
     });
@@ -216,14 +216,6 @@ export class PlaceLog {
     const early = new Set(pods.filter((pod) => !this.#startsMs.has(pod)).map(workloadOf));
     const keyOf = (pod: string): string => (early.has(workloadOf(pod)) ? workloadOf(pod) : roleOf(workloadOf(pod)));
     return new Set([...groupBy(pods, keyOf).values()].flatMap((group) => group.slice(0, 1)));
-  }
-
-  /** Returns a name that is the same for every seed, such as `pod/web-* #2`, because generated pod names are not. */
-  #nameOf(member: string): string {
-    if (!this.#pods.has(member) || !generatedSuffix.test(member)) return member;
-    const patternOf = (pod: string): string => pod.replace(generatedSuffix, '-*');
-    const replicas = [...this.#pods.keys()].filter((pod) => patternOf(pod) === patternOf(member)).sort();
-    return replicas.length === 1 ? patternOf(member) : `${patternOf(member)} #${replicas.indexOf(member) + 1}`;
   }
 
   #nodesOf(members: readonly string[]): readonly string[] {
@@ -291,6 +283,17 @@ export class PlaceLog {
     const seconds = Number(ttlSeconds ?? spec?.leaseDurationSeconds);
     if (seconds > 0) this.#ttlsMs.set(sender, (this.#ttlsMs.get(sender) ?? new Set<number>()).add(1_000 * seconds));
   }
+}
+
+/** Returns for each pod with a generated name one that is the same for every seed, such as `pod/web-* #2`. */
+function stableNames(pods: readonly string[]): ReadonlyMap<string, string> {
+  const generated = pods.filter((pod) => generatedSuffix.test(pod)).sort();
+  const groups = [...groupBy(generated, (pod) => pod.replace(generatedSuffix, '-*'))];
+  return new Map(
+    groups.flatMap(([pattern, replicas]) =>
+      replicas.map((pod, index) => [pod, replicas.length === 1 ? pattern : `${pattern} #${index + 1}`] as const),
+    ),
+  );
 }
 
 /** Returns a name that the pods of one controller share, such as `pod/web-*`. A bare pod keeps its own. */

@@ -29,7 +29,7 @@ export interface Place {
   /** The nodes of those members that are pods. */
   readonly nodes: readonly string[];
   readonly senders: readonly string[];
-  /** For a pod and for masters, the other pods. For a holder, its rivals. */
+  /** For a holder, its rivals. For masters and for a pod, all pods, so that the places of pods can share one list. */
   readonly others: readonly string[];
   /** For a watcher and for masters, the parts of the masters that the user's code talks to. */
   readonly servers: readonly string[];
