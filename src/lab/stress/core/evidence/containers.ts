@@ -71,25 +71,39 @@ export function idleContainers({ pods, owners }: Manifests, exempt: readonly str
       ownerUids.has(controllerOf(pod)?.uid) ? [] : { kind: 'pod', object: pod, template: pod },
     ),
   ].filter(({ object }) => !builtInPod.test(nameOf(object)) && !isBeingDeleted(object));
+  // A Job that the test has made from a CronJob need not belong to it, so any pod with such a container counts.
+  const hasCronJobs = groups.some(({ kind }) => kind === 'cronjob');
+  const startedBeside = startedByContainer(hasCronJobs ? pods : []);
   return groups.flatMap(({ kind, object, template }) => {
-    // A Job that the test has made from a CronJob need not belong to it.
-    const isLike = (pod: Pod): boolean =>
-      containersOf(pod).some(({ name, image }) =>
-        containersIn(template).some((each) => each.name === name && each.image === image),
-      );
-    const own =
-      kind === 'pod'
-        ? [object as Pod]
-        : kind === 'cronjob'
-          ? pods.filter(isLike)
-          : (podsByOwner.get(uidOf(object)) ?? []);
-    const hasRun = (name: string): boolean => own.some((pod) => hasStarted(statusOf(pod, name)));
+    const own = kind === 'pod' ? [object as Pod] : (podsByOwner.get(uidOf(object)) ?? []);
+    const hasRun = (name: string): boolean =>
+      kind === 'cronjob'
+        ? containersIn(template).some((each) => startedBeside.get(keyOf(each))?.has(name))
+        : own.some((pod) => hasStarted(statusOf(pod, name)));
     const idle = containersIn(template).find(({ name }) => !exempt.includes(name) && !hasRun(name));
     if (idle === undefined) return [];
     const { text, isFinal } = causeOf(kind, object as PodOwner, own, idle.name);
     const remedy = `Let it start, or list it in notSimulated.containers`;
     return { text: `container ${idle.name} of ${titleOf(kind, object)} has not run: ${text}. ${remedy}`, isFinal };
   });
+}
+
+/** Returns, by the key of a container, the names of all that have started in the pods with such a container. */
+function startedByContainer(pods: readonly Pod[]): ReadonlyMap<string, ReadonlySet<string>> {
+  const started = new Map<string, Set<string>>();
+  for (const pod of pods) {
+    const statuses = statusesOf(pod).filter(hasStarted);
+    for (const key of containersOf(pod).map(keyOf)) {
+      const names = started.get(key) ?? new Set<string>();
+      for (const { name } of statuses) names.add(name);
+      started.set(key, names);
+    }
+  }
+  return started;
+}
+
+function keyOf({ name, image }: NamedContainer): string {
+  return `${name} ${image}`;
 }
 
 /** Returns all containers that the manifests have, whether or not they run. */
