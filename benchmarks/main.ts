@@ -2,6 +2,7 @@
 import { cpus } from 'node:os';
 import { benchActors } from './actors.ts';
 import { benchApiPeer } from './api-peer.ts';
+import { benchCalls } from './calls.ts';
 import { benchControllers } from './controllers.ts';
 import { benchCounts } from './counts.ts';
 import { benchElections } from './elections.ts';
@@ -53,6 +54,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Figure[]>>> = {
 
 /** These take long or need other programs, so they run only if they are named. */
 const onRequest: typeof benchmarks = {
+  calls: benchCalls,
   loads: benchLoads,
   scale: benchScale,
   'memory-plateau': benchMemoryPlateau,
