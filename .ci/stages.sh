@@ -44,6 +44,8 @@ stage_prepare() {
 # The stages of each commit.
 
 stage_check() {
+  # The linters and the rules of the repository read all tests.
+  reads_tests test
   step npm run typecheck
   step npm run lint
   step npm test
@@ -60,6 +62,8 @@ stage_package() {
 
 stage_platform() {
   need_programs
+  # One of these proves that the stages leave out no test.
+  reads_tests test
   tests "${integration[@]}" "${quick[@]}"
 }
 
@@ -222,6 +226,7 @@ stage_variants() {
   need_programs
   export SECOND_RUNS=yes
   use_node 24
+  reads_tests test
   step env VITEST_MAX_WORKERS="$(nproc)" $cpus 4 npm test
   KUBECTL_VERSIONS=oldest tests test/external/kubectl '(' -name 'commands.*' -o -name 'kubectl.*' ')'
   TEST_ETCD=yes tests test/external/kubectl test/clusters/threads \
@@ -240,7 +245,11 @@ stage_layouts() {
 stage_imitations() {
   need_commit
   step_with_network .ci/imitations/install "$scratch/windows"
-  step_with_network .ci/imitations/check "$scratch/windows"
+  # These tests depend most on the system.
+  step_with_network .ci/imitations/check "$scratch/windows" \
+    test/platform/system test/additions/containers/image-store/link-copies test/repository/system \
+    test/platform/data-directory/process-{lock,identity} test/additions/containers/port/{portable-pods,runtime-process} \
+    test/clusters/threads/services
 }
 
 # Searches with new seeds.
@@ -294,6 +303,7 @@ stage_score() {
 
 stage_mutants() {
   use_node 24
+  reads_tests "${beside_sources[@]}" "${quick[@]}" ! -name '*.integration.*'
   step npm run mutants -- --seed "$seed" --count 14 --cpu-seconds 60 --percent-min 20
 }
 

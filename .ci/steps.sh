@@ -95,6 +95,22 @@ tests() {
   step ${IMITATED_CPUS:+.ci/imitations/cpus "$IMITATED_CPUS"} npx vitest run ${files:?no test file matches $*}
 }
 
+# reads_tests FIND_ARGUMENT...: says that a step reads or runs these test files, although no command names them.
+reads_tests() { :; }
+
+# commands_of STAGE: prints the commands of a stage and the npm scripts that they run, without running anything.
+commands_of() (
+  for each in need_programs need_peers need_copy need_commit need use_node; do eval "$each() { :; }"; done
+  reads_tests() { test_files "$@"; }
+  step_with_network() {
+    echo "$@"
+    if [[ "$*" =~ npm\ run\ ([^ ]+) ]]; then grep --fixed-strings "\"${BASH_REMATCH[1]}\":" package.json | tr '"' ' '; fi
+  }
+  note() { echo "$stage: ${*:2}" >&2; exit 2; }
+  seed=1 scratch=scratch
+  run_stage "$1"
+)
+
 # run_stage STAGE: it has a subshell, so that its variables and its version of Node.js end with it.
 run_stage() {
   local stage=$1 part=1/1 start=$SECONDS code

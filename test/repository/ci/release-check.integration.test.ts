@@ -11,12 +11,11 @@ const stages = `commit_stages=(quick)
 stages=(quick long:{1..2}/2 judge)
 code_stages=(long)
 obey() {
-  echo "$stage $seed" >> orders/runs
-  step_with_network bash -c "$(cat "orders/\${stage%/*}" 2> /dev/null)"
+  step_with_network bash -c "echo $stage $seed >> orders/runs; $(cat "orders/\${stage%/*}" 2> /dev/null)" "$@"
 }
 stage_prepare() { :; }
-stage_quick() { obey; }
-stage_long() { obey; }
+stage_quick() { obey test/quick/; }
+stage_long() { obey $(test_files test/long | this_part); }
 stage_judge() { need_copy COPY 'its tests'; obey; }
 `;
 
@@ -45,7 +44,8 @@ describe.runIf(has('linux'))('the release check', () => {
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'release-check-'));
     for (const name of ['run', 'all', 'steps.sh']) cpSync(join('.ci', name), join(folder, '.ci', name));
-    mkdirSync(join(folder, 'orders'));
+    for (const name of ['orders', 'test/quick', 'test/long']) mkdirSync(join(folder, name), { recursive: true });
+    for (const name of ['quick/a', 'long/a', 'long/b']) write(`test/${name}.test.ts`, 'one');
     write('.ci/stages.sh', stages);
     write('.gitignore', 'orders\n*.log\n');
     write('code.ts', 'one');
@@ -88,16 +88,41 @@ describe.runIf(has('linux'))('the release check', () => {
     expect(seeds.slice(1).map((seed, index) => seed - seeds[index])).toEqual(Array(7).fill(10_000));
   });
 
+  test('the change of a test outdates the parts that run it, and that of a helper all stages', () => {
+    run(['all']);
+    write('test/long/b.test.ts', 'two');
+    expect(run(['all'])).toMatchObject({ status: 0, ran: ['long:2/2'] });
+    write('test/quick/new.test.ts', 'one');
+    expect(run(['all'])).toMatchObject({ status: 0, ran: ['quick'] });
+    rmSync(join(folder, 'test/long/a.test.ts'));
+    expect(run(['all'])).toMatchObject({ status: 0, ran: ['long:1/2', 'long:2/2'] });
+    write('test/long/helper.ts', 'one');
+    expect(run(['all'])).toMatchObject({ status: 0, ran: all });
+  });
+
+  test('a stage whose commands cannot be listed ends the check', () => {
+    write('.ci/stages.sh', `${stages}stage_judge() { false; obey; }`);
+    expect(run(['all'])).toMatchObject({ status: 2, ran: [], stderr: expect.stringContaining('judge: FAILED') });
+  });
+
+  test('keeps the whole log of a failed stage, also after later stages and a pass on retry', () => {
+    write('orders/long:1', 'seq 1000; seq 2 3 >&2; exit 1');
+    const log = `.ci/logs/long-1-2.${run(['all']).seeds['long:1/2']}.log`;
+    write('orders/long:1', '');
+    expect(run(['all']).states[1]).toContain(`: see ${log}`);
+    expect(read(log)).toMatch(/^1\n2\n.*^1000\n2\n3\n.*FAILED/ms);
+  });
+
   test('a failed stage comes last and keeps its seeds, and a pass on retry shows the failure', () => {
     write('orders/quick', 'exit 124');
     const seed = run(['all', 'quick']).seeds['quick'];
     const again = run(['all']);
     expect(again).toMatchObject({ status: 1, ran: [...all.slice(1), 'quick'], seeds: { quick: seed } });
-    expect(again.states[0]).toBe(`failed, with SEED=${seed}`);
+    expect(again.states[0]).toBe(`failed, with SEED=${seed}: see .ci/logs/quick.${seed}.log`);
     write('orders/quick', '');
     expect(run(['all'])).toMatchObject({
       status: 0,
-      states: [`passed after a failure, with SEED=${seed}`, ...passed.slice(1)],
+      states: [`passed after a failure, with SEED=${seed}: see .ci/logs/quick.${seed}.log`, ...passed.slice(1)],
     });
   });
 

@@ -6,16 +6,12 @@ import { has } from '../../support/needs.ts';
 
 const vitest = 'node_modules/vitest/vitest.mjs';
 
-/** Returns the words of all commands of the stages in this array of stages.sh. */
+/** Returns the words of all commands of some stages, which can be an array of stages.sh. */
 function commandsOf(stages: string): string {
   const script = `set -euo pipefail
     source .ci/stages.sh
     source .ci/steps.sh
-    for each in need_programs need_peers need_copy need_commit need use_node; do eval "$each() { :; }"; done
-    step_with_network() { echo "$@"; }
-    note() { echo "$stage: $*" >&2; exit 1; }
-    seed=1 scratch=scratch
-    for name in "\${${stages}[@]}"; do run_stage "$name"; done`;
+    for name in ${stages}; do commands_of "$name"; done`;
   return execFileSync('bash', ['-c', script], { encoding: 'utf8' });
 }
 
@@ -40,9 +36,9 @@ describe.runIf(has('linux'))('the stages', () => {
   });
 
   function filesOf(stages: string): string[] {
-    const commands = commandsOf(stages);
+    const commands = commandsOf(`"\${${stages}[@]}"`);
     expect(commands).toMatch(/ npm test$/m);
-    return [...new Set([...ofNpmTest, ...filesIn(commands)])].sort();
+    return [...new Set([...ofNpmTest, ...filesIn(commands.match(/ vitest run .*/g)?.join('\n') ?? '')])].sort();
   }
 
   test('of a commit run exactly the files that are not slow', () => {
@@ -54,6 +50,18 @@ describe.runIf(has('linux'))('the stages', () => {
     expect(filesOf('stages')).toEqual(files);
     // Vitest ignores a file that is in none of its projects, if it is given together with others.
     expect([...listedByVitest()].sort()).toEqual(files);
+  });
+
+  test('name the test files that their steps find by themselves, so that a change outdates them', () => {
+    const all = commandsOf(`"\${stages[@]}"`);
+    expect(all.match(/ npm test$/gm)).toHaveLength(2);
+    for (const stage of ['check', 'variants'])
+      expect([...filesIn(commandsOf(stage))]).toEqual(expect.arrayContaining(files));
+    const ofMutants = [...listedByVitest('--config', 'scripts/mutants/vitest.config.ts')];
+    expect(ofMutants.length).toBeGreaterThan(0);
+    expect([...filesIn(commandsOf('mutants'))]).toEqual(expect.arrayContaining(ofMutants));
+    expect([...filesIn(commandsOf('soak'))]).toEqual(['test/clusters/threads/durability.slow.test.ts']);
+    expect(filesIn(commandsOf('bugs:1/12')).size).toBe(0);
   });
 
   test('fail for a file whose tests are all skipped', () => {
