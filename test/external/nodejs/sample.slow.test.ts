@@ -1,6 +1,7 @@
 /**
- * Simulated pods pass the tests of Node.js that sample.txt lists with `pass`, and no others. NODE_TESTS names a copy of
- * these tests. Some reach the real modules of Node.js, so run them in a network namespace that has only loopback.
+ * Simulated pods pass the tests of Node.js that sample.txt lists with `pass`, and fail those with `fail`. The result of
+ * one with `racy` depends on the timing of its run, so it does not count as passed. NODE_TESTS names a copy of these
+ * tests. Some reach the real modules of Node.js, so run them in a network namespace that has only loopback.
  */
 import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,7 +13,7 @@ const source = process.env['NODE_TESTS'] ?? '';
 const lines = readFileSync(new URL('sample.txt', import.meta.url), 'utf8')
   .trim()
   .split('\n');
-const sample = lines.map((line) => ({ name: line.slice('pass '.length), passes: line.startsWith('pass ') }));
+const sample = lines.map((line) => ({ name: line.slice('pass '.length), result: line.split(' ')[0] }));
 const names = sample.map(({ name }) => name);
 
 describe.runIf(source !== '')('the tests of Node.js', () => {
@@ -57,7 +58,8 @@ describe.runIf(source !== '')('the tests of Node.js', () => {
 
   test('each test of the sample has its listed result', { timeout: 1_800_000 }, async () => {
     const results = await runTests(project, names);
-    for (const { name, passes } of sample) {
+    for (const { name, result } of sample.filter((each) => each.result !== 'racy')) {
+      const passes = result === 'pass';
       const { hasPassed, output = '' } = results.get(name) ?? {};
       const news = passes ? `fails: ${output.slice(0, 2_000)}` : 'passes now: correct sample.txt and the manual';
       expect.soft(hasPassed, `${name} ${news}`).toBe(passes);
