@@ -1,7 +1,7 @@
 /** The commands of the CLI. The time of each includes its own process and that of the cluster. */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { configMap, deployment, type Input, type Mode, type Scene, type Site, type Step } from './scene.ts';
@@ -43,7 +43,7 @@ class CommandSite implements Site {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.end('delete');
+    if (existsSync(join(this.input.folder, 'home/default'))) await this.end('delete');
   }
 }
 
@@ -91,7 +91,7 @@ const nodes: readonly CommandStep[] = [
   command('actors'),
   command('list'),
   command('partition', '{nodes}'),
-  command('disturb', 'node-0 --delay 1'),
+  command('disturb', 'node-0 --delay 1ms'),
   command('heal'),
   command('pause', 'node-0'),
   command('slow', 'node-1'),
@@ -136,7 +136,7 @@ const files: readonly CommandStep[] = [
 ];
 
 const lab: readonly CommandStep[] = [
-  command('lab stress', '--workloads locks --nodes 0 --seconds {size} {mode}'),
+  command('lab stress', '--workloads locks --nodes 1 --seconds {size} {mode}'),
   command('lab failover', '--masters 3 --faults kill --rounds {size} {mode}'),
 ];
 
