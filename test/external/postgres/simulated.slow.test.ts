@@ -1,4 +1,5 @@
 /** The image `postgres` in a simulated cluster, as a client of the test sees it. */
+
 import { chmodSync, readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import type { Cluster } from '../../../src/index.ts';
@@ -6,6 +7,7 @@ import { stress } from '../../../src/lab.ts';
 import { deploy as deployModule, server, withImages } from '../../clusters/simulated/pods/services.ts';
 import { temporaryProject } from '../../platform/io/user-modules/projects.ts';
 import { installedPostgres } from '../../support/installed-postgres.ts';
+import { allLost, decidePowerFailures } from '../../support/power-failures.ts';
 import { dataFolders, servers } from '../../support/server-leftovers.ts';
 import { database, deploy, query, session } from './database.mjs';
 
@@ -239,11 +241,10 @@ describe.runIf(installedPostgres !== null)('a simulated PostgreSQL', () => {
     const hashes: string[] = [];
     for (const seed of [1, 2, 3, 1]) hashes.push(await inSimulation(work, { simulated: { seed } }));
     expect(hashes[3]).toBe(hashes[0]);
-    const hasLost = (): boolean => counts.some((count) => count !== '10');
-    // The commits fit into a page of the WAL, which the kernel has written in more than half of all power failures.
-    const seedMax = canLose ? 20 : 3;
-    for (let seed = 4; !hasLost() && seed <= seedMax; seed++) await inSimulation(work, { simulated: { seed } });
-    expect(hasLost(), String(counts)).toBe(canLose);
+    decidePowerFailures(allLost);
+    await inSimulation(work);
+    if (canLose) expect(counts.at(-1)).toBe('1');
+    else expect(new Set(counts)).toEqual(new Set(['10']));
   });
 
   test('meets a full disk, and recovers from it', () =>

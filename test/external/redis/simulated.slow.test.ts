@@ -1,10 +1,12 @@
 /** What a simulation adds to Redis: faults of its disk, a seed that repeats it, and the limits of lockstep. */
+
 import dns from 'node:dns';
 import { readdirSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import type { Cluster } from '../../../src/index.ts';
 import { installedRedis } from '../../support/installed-redis.ts';
+import { allLost, decidePowerFailures } from '../../support/power-failures.ts';
 import { childProcesses } from '../../support/server-leftovers.ts';
 import { inSimulation } from './modes.ts';
 import { command, deploy, image, session, until } from './store.mjs';
@@ -34,15 +36,14 @@ describe.runIf(installedRedis !== null)('a simulated Redis', () => {
     'with appendfsync %s, starts again after a kill of %s. It can lose writes: %s',
     async ([fsync, target, canLose]) => {
       const losses: number[] = [];
+      const run = (seed: number) =>
+        inSimulation(async (cluster) => losses.push(await lostWrites(cluster, fsync, target)), { simulated: { seed } });
       // Without the rules of ext4, some of these seeds leave zeros in the log, which Redis refuses to load.
-      for (let seed = 1; seed <= (canLose ? 20 : 3); seed++)
-        await inSimulation(async (cluster) => losses.push(await lostWrites(cluster, fsync, target)), {
-          simulated: { seed },
-        });
-      expect(
-        losses.some((lost) => lost > 0),
-        String(losses),
-      ).toBe(canLose);
+      for (let seed = 1; seed <= (canLose ? 20 : 3); seed++) await run(seed);
+      decidePowerFailures(allLost);
+      await run(1);
+      if (canLose) expect(losses.at(-1)).toBeGreaterThan(0);
+      else expect(new Set(losses)).toEqual(new Set([0]));
     },
   );
 

@@ -1,9 +1,14 @@
 /** The disk model as a program meets it, through `node:fs`. test/runtime/sim/disk/transcripts has each outcome of the model itself. */
+
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
+import { violationsOf } from '../../../../src/lab/engine/core/violation.ts';
+import { recordTrial } from '../../../../src/lab/engine/recorded-trial.ts';
+import { traceOf as traceOfViolation } from '../../../../src/lab/replay/core/trace.ts';
 import { replay, stress } from '../../../../src/lab.ts';
 import { temporaryProject } from '../../../platform/io/user-modules/projects.ts';
+import { decidePowerFailures } from '../../../support/power-failures.ts';
 import { server, service, whenListening, withImages } from './services.ts';
 
 const prelude = `import fs from 'node:fs'; import { once } from 'node:events';
@@ -173,9 +178,9 @@ function testOf(save: string): string {
   return join(folder, 'test.mjs');
 }
 
-async function traceOf(module: string, steps: readonly object[], seed = 1): Promise<string | null> {
+async function traceOf(module: string, steps: readonly object[]): Promise<string | null> {
   const failureFile = join(temporaryProject({}), 'failure.json');
-  const verdict = await stress({ module, simulated: { seed }, faults: { steps } as never, failureFile });
+  const verdict = await stress({ module, simulated: { seed: 1 }, faults: { steps } as never, failureFile });
   if (verdict.outcome !== 'violated') return null;
   using run = await replay(failureFile);
   expect(run.isSame).toBe(true);
@@ -196,8 +201,11 @@ test('the trace names a lost file, and says if ext4 would have kept it', async (
   const module = testOf(`fs.writeFileSync('/data/next', 'saved'); fs.renameSync('/data/next', '/data/state');
     fs.fsyncSync(fs.openSync('/data'))`);
   const steps = [{ when: 'any pod sends rename /data/next to /data/state', at: '20ms', kill: 'node-0', for: '1s' }];
-  let trace: string | null = null;
-  for (let seed = 1; trace === null && seed <= 40; seed += 1) trace = await traceOf(module, steps, seed);
+  decidePowerFailures({ names: 'kept', data: 'lost' });
+  // A replay would run on another thread, where the outcome is drawn.
+  const trial = { seed: 1, subject: 'workloads', module, options: { faults: { steps } }, steps: [] } as const;
+  const { verdict, log } = await recordTrial({ trial, record: 'messages' });
+  const trace = traceOfViolation(log, violationsOf(verdict)[0]).text;
   expect(trace).toMatch(/writes \/data\/next.*renames \/data\/next.*loses/s);
   expect(trace).toMatch(/loses \(not on ext4\) the write to \/data\/next.*needs a weaker file system than ext4/s);
 });

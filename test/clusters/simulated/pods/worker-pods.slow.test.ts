@@ -1,4 +1,5 @@
 /** What faults do to the processes, connections and files of `worker` pods in simulation. */
+
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
@@ -6,6 +7,7 @@ import { stress } from '../../../../src/lab.ts';
 import { endedPodVisibleMs } from '../../../../src/node/kubelet/limits.ts';
 import { temporaryProject } from '../../../platform/io/user-modules/projects.ts';
 import { podLog } from '../../../support/pod-log.ts';
+import { decidePowerFailures } from '../../../support/power-failures.ts';
 
 const server = `import { createServer } from 'node:http';
   let count = 0;
@@ -173,13 +175,11 @@ test('a kill of the pod keeps all writes, and one of its node only what was sync
     return after(3_000);
   };
   expect(await found('pod/disk', 1)).toBe('old,old+entry,new');
-  let missing = [/,old,/, /entry/, /old$/, /new$/];
-  for (let seed = 1; missing.length > 0 && seed <= 100; seed += 1) {
-    const files = await found('node-0', seed);
-    expect(files).toMatch(/^old,old.*,(old|new)$/);
-    missing = missing.filter((outcome) => !outcome.test(files));
-  }
-  expect(missing).toEqual([]);
+  for (const seed of [1, 2, 3, 4]) expect(await found('node-0', seed)).toMatch(/^old,old.*,(old|new)$/);
+  decidePowerFailures({ names: 'kept', data: 'lost' });
+  expect(await found('node-0', 1)).toBe('old,old,new');
+  decidePowerFailures({ names: 'lost', data: 'kept' });
+  expect(await found('node-0', 1)).toBe('old,old+entry,old');
 });
 
 test('a pod sees its project and its cluster, and nothing else of the machine', async () => {
