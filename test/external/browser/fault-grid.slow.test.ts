@@ -67,7 +67,7 @@ browserTest('a fault that broke the test has a mark of its own, and the headline
   await lookAtDrawings(page, 'grid-failing');
 });
 
-/** The service counts in a file that it never flushes. */
+/** The service counts in a file in the memory of its node. */
 const counter = `import { appendFileSync, statSync } from 'node:fs';
 import { createServer } from 'node:http';
 createServer((_, response) => {
@@ -90,7 +90,7 @@ export default {
   async setup(cluster) {
     await cluster.apply([
       { apiVersion: 'v1', kind: 'Service', metadata, spec: { selector: metadata.labels, ports: [{ port: 80 }] } },
-      { apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers, volumes: [{ name: 'data', hostPath: { path: '/data' } }] } },
+      { apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers, volumes: [{ name: 'data', emptyDir: { medium: 'Memory' } }] } },
     ]);
     await cluster.waitFor('pod/counter', 'Ready');
   },
@@ -104,11 +104,8 @@ browserTest('the grid, the plan and the trace of a real failure agree on the fau
   const [image, module, reportFile] = ['counter.mjs', 'test.mjs', 'report.html'].map((name) => join(folder, name));
   await writeFile(image, counter);
   await writeFile(module, counterTest(image));
-  // A fault that a request triggers has no time of its own.
-  for (let seed = 1, hasTime = false; seed <= 10 && !hasTime; seed += 1) {
-    const { failures } = await fuzz(module, { seed, runs: 100, failuresMax: 1, threads: 1, folder, reportFile });
-    hasTime = failures[0].placed.steps.every(({ when, message }) => (when ?? message) === undefined);
-  }
+  // Any kill of the node breaks the test, so a routine fault finds it. Such a fault has a time, and not a trigger.
+  await fuzz(module, { runs: 100, failuresMax: 1, threads: 1, folder, reportFile });
   const page = await openHtml(await readFile(reportFile, 'utf8'));
   const textOf = (name: string) => page.getByRole('region', { name, exact: true }).textContent();
   expect(await textOf('Result')).toMatch(/^Violated.*a number came twice.*kill node-0/);

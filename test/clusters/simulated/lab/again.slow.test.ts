@@ -20,12 +20,13 @@ let verdict: StressVerdict;
 let run: Run;
 
 beforeAll(async () => {
-  // One of the first ten seeds fails.
-  let seed = 0;
-  do {
-    seed += 1;
-    verdict = await stress({ module, simulated: { seed }, failureFile: file });
-  } while (verdict.ok && seed < 30);
+  // The first leader dies when it has sent a write to its followers, and before their replies can reach it.
+  const steps = [
+    { delay: 'every master', to: 'every master', by: '20ms', for: '2s' },
+    { when: 'any client sends put seat/*', skip: 48, at: '30ms', kill: 'master-0', for: '300ms' },
+    { at: '1900ms', pause: 'master-2', for: '10ms' },
+  ] as const;
+  verdict = await stress({ module, faults: { steps }, simulated: { seed: 1 }, failureFile: file });
   run = await replay(file);
 }, 120_000);
 
@@ -86,10 +87,11 @@ test('a cluster that is restored at a moment has the state and the remaining fau
   await using cluster = await run.at(`message ${number}`);
   expect(cluster.nowMs()).toBeCloseTo(atMs, 3);
   const [report] = await cluster.faults.ended();
-  expect(report?.faults.map(({ fault, prevented }) => [fault, prevented])).toEqual([
-    ['delay', null],
-    ['kill', null],
-  ]);
+  expect(Object.fromEntries(report?.faults.map(({ fault, prevented }) => [fault, prevented]) ?? [])).toEqual({
+    delay: null,
+    kill: expect.stringMatching(/sends put seat\/\* happened 2\d times/),
+    pause: null,
+  });
   // Each of the four clients can have had another purchase on its way. Nobody buys after the moment.
   expect(await seats(cluster)).toBeGreaterThanOrEqual(21);
   expect(await seats(cluster)).toBeLessThanOrEqual(25);
@@ -134,18 +136,22 @@ test('lab replay --until prints the trace up to the moment, and tries no changes
 });
 
 test('a trace says that the client library retried a write that got no reply', async () => {
+  // An update gets stuck on its way to the store, and then its master dies.
+  const trigger = { when: 'any client sends update configmaps/counter', skip: 20 };
   const steps = [
-    { at: '200ms', drop: 'master-0/apiserver', to: 'master-0/store', chance: 1, for: '100ms' },
-    { at: '300ms', kill: 'master-0', for: '100ms' },
+    { ...trigger, drop: 'master-0/apiserver', to: 'master-0/store', chance: 1, for: '100ms' },
+    { ...trigger, at: '100ms', kill: 'master-0', for: '100ms' },
   ];
-  const workloads = [{ run: 'counters', rate: 200 }];
-  const options = { masters: 3, nodes: 0, controllers: [], workloads, seconds: 0.5, faults: { seed: 1, steps } };
+  const setup = ({ api }: Cluster) =>
+    api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'counter' } });
+  const increase = async ({ cluster: { api } }) => {
+    const counter = await api.get('configmap/counter');
+    await api.update({ ...counter, data: { after: counter.metadata.resourceVersion } }).catch(() => {});
+  };
+  const workloads = [{ run: increase, clients: 4, rate: 200 }];
+  const options = { masters: 3, nodes: 0, controllers: [], setup, workloads, seconds: 0.5, faults: { seed: 1, steps } };
   const plain = { seed: 1, subject: 'workloads', module: null, options, steps: [] } as const;
-  // With some seeds, only reads are on their way when the master dies.
-  let { log } = await recordTrial({ trial: plain, record: 'messages' });
-  for (let seed = 2; seed <= 10 && !log?.messages.some(({ repeats }) => repeats !== undefined); seed += 1) {
-    ({ log } = await recordTrial({ trial: { ...plain, seed }, record: 'messages' }));
-  }
+  const { log } = await recordTrial({ trial: plain, record: 'messages' });
   const repeating = log?.messages.filter(({ repeats }) => repeats !== undefined) ?? [];
   const [second] = repeating;
   if (log === null || second === undefined) throw new Error('no write was repeated');

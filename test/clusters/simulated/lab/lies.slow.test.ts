@@ -160,8 +160,8 @@ test.each(lies)('%s is detected by %s', async (_lie, workload, lie, detail) => {
 });
 
 /** Returns the details of the claims of `locks` that do not hold. */
-async function violationsOfLocks(lie: Lie, steps: object[], seed = 31): Promise<Record<string, string>> {
-  await using cluster = await Cluster.start({ masters: 3, nodes: 0, simulated: { seed } });
+async function violationsOfLocks(lie: Lie, steps: object[]): Promise<Record<string, string>> {
+  await using cluster = await Cluster.start({ masters: 3, nodes: 0, simulated: { seed: 31 } });
   lie(cluster);
   const faults = steps.length === 0 ? undefined : { steps };
   const { findings } = await stress(cluster, {
@@ -201,12 +201,9 @@ test('a holder that is told too late is detected by locks, unless it is paused',
     }));
   expect(await violationsOfLocks(() => {}, each('isolate'))).toEqual({});
   expect(await violationsOfLocks(() => {}, each('pause'))).toEqual({});
-  // The lie shows only if a client is cut off while it holds the lock.
-  let violations = {};
-  for (let seed = 1; seed <= 10 && Object.keys(violations).length === 0; seed += 1) {
-    vi.restoreAllMocks();
-    violations = await violationsOfLocks(toldLate, each('isolate'), seed);
-  }
+  // The lie shows only if a client is cut off while it holds the lock, as it does at its first write.
+  const holder = { when: 'any client sends put stress-*/work', isolate: 'that member', for: '3s' };
+  const violations = await violationsOfLocks(toldLate, [holder]);
   expect(violations).toEqual({ [toldInTime]: expect.stringContaining('still believed it held it') });
 });
 

@@ -5,22 +5,23 @@ import { expect, onTestFinished, test } from 'vitest';
 import { loadUserBug } from '../../../../benchmarks/user-bugs.ts';
 import { recordTrial } from '../../../../src/lab/engine/recorded-trial.ts';
 import { fuzz, replay } from '../../../../src/lab.ts';
+import { temporaryProject } from '../../../platform/io/user-modules/projects.ts';
 
 test('a Raft with a wrong election rule loses a committed entry', async () => {
   const folder = mkdtempSync('.run-protocols-');
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const { buggy } = await loadUserBug('raft');
-  const periodic = /tell append.*\(periodic, \d+ times/;
-  let text = '';
-  // Only a run in which a leader has lasted for a while has heartbeats.
-  for (let seed = 1; seed <= 4 && !periodic.test(text); seed += 1) {
-    ({ text } = await fuzz(buggy, { seed, runs: 300, failuresMax: 1, threads: 1, folder }));
-    expect(text).toMatch(/has committed[^]*Minimal fault plan[^]*tell requestVote[^]*lab replay/);
-    expect(text).not.toMatch(/never tried|never reached|coverage|For speed/i);
-    expect(text.split('\n').length).toBeLessThan(70);
-  }
-  expect(text).toMatch(periodic);
+  const { text } = await fuzz(buggy, { runs: 300, failuresMax: 1, threads: 1, folder });
+  expect(text).toMatch(/has committed[^]*Minimal fault plan[^]*tell requestVote[^]*lab replay/);
+  expect(text).not.toMatch(/never tried|never reached|coverage|For speed/i);
+  expect(text.split('\n').length).toBeLessThan(70);
 }, 240_000);
+
+test('the trace of a Raft has one line for the heartbeats of a leader that has lasted', async () => {
+  const module = new URL('lasting-leader.mjs', import.meta.url);
+  const { text } = await fuzz(module, { runs: 1, threads: 1, folder: temporaryProject({}) });
+  expect(text).toMatch(/tell append.*\(periodic, \d+ times/);
+});
 
 test.each(['twophase', 'paxos'])('the bug of %s, which needs two faults, is found and replayed', async (name) => {
   const folder = mkdtempSync('.run-protocols-');

@@ -6,10 +6,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import { Random } from '../../../../src/base/random.ts';
 import { type Cluster, type FaultStep, type StoreEvent, textOf } from '../../../../src/index.ts';
-import { type Call, increment, ways } from './client.ts';
+import { type Call, increment, type Update, ways } from './client.ts';
 
 const keys = ['counter/a', 'counter/b'];
 const actors = ['ann', 'bob'];
+const clientModule = new URL('client.ts', import.meta.url);
 
 export interface Run {
   readonly seed: number;
@@ -37,9 +38,8 @@ function drawFaults(random: Random, { faults, longestMs }: Run): FaultStep[] {
 export async function runUpdates(cluster: Cluster, run: Run) {
   const { seed, way = 'update', longestMs } = run;
   const random = new Random(seed, 'updates');
-  const history: StoreEvent[] = [];
-  const watch = cluster.store.watch('', 1).subscribe((event) => history.push(event));
-  for (const name of actors) await cluster.spawn(name, new URL('client.ts', import.meta.url), { args: way });
+  const untilEnd = recordHistory(cluster);
+  for (const name of actors) await cluster.spawn(name, clientModule, { args: way });
 
   const calls: Call[] = [];
   const over = new AbortController();
@@ -69,11 +69,56 @@ export async function runUpdates(cluster: Cluster, run: Run) {
 
   // Late writes arrive within this time.
   await cluster.sleep(longestMs);
-  await cluster.ready();
-  await cluster.store.put('end', '', { timeoutMs: 60_000 });
-  while (!history.some(({ keyValue }) => keyValue.key === 'end')) await cluster.sleep(10);
-  watch.unsubscribe();
-  return { calls, ...judge(calls, history, way === 'update') };
+  return { calls, ...judge(calls, await untilEnd(), way === 'update') };
+}
+
+/** Causes each outcome of an update once, with one call at a time. Only for simulated clusters. */
+export async function runEachOutcome(cluster: Cluster, way: keyof typeof ways = 'update') {
+  const [key] = keys;
+  const untilEnd = recordHistory(cluster);
+  const update = ways[way](cluster.store);
+  const ann = await cluster.spawn('ann', clientModule, { args: way });
+  const byAnn = (type: string): Promise<Call> => ann.ask(type, key, { timeoutMs: 60_000 });
+  const withoutReplies = async (type: string, forMs: number): Promise<Call> => {
+    const step = { when: `actor ann sends put ${key}`, drop: 'every master', to: 'actor ann', oneWay: true, chance: 1 };
+    const fault = cluster.faults.run({ steps: [{ ...step, for: forMs } as FaultStep] });
+    // Meanwhile the plan begins, and ann becomes the leader.
+    await cluster.sleep(500);
+    return (await Promise.all([byAnn(type), fault]))[0];
+  };
+  const first = await increment(update, key);
+  let rival: Call | undefined;
+  // The rival writes between the first read and the write.
+  const afterRival: Update = (each, change) =>
+    update(each, async (found) => {
+      rival ??= await byAnn('plain');
+      return change(found);
+    });
+  const overtaken = await increment(afterRival, key);
+  const unanswered = await withoutReplies('plain', 310);
+  // This one takes over while ann is cut off.
+  await cluster.spawn('bob', clientModule, { args: way });
+  const fenced = await withoutReplies('fenced', 6_000);
+  const deposed = await byAnn('fenced');
+  const judged = judge(
+    [first, rival as Call, overtaken, unanswered, fenced, deposed],
+    await untilEnd(),
+    way === 'update',
+  );
+  return { first, overtaken, unanswered, fenced, deposed, ...judged };
+}
+
+/** Returns a function that resolves with all events of the store up to its call. */
+function recordHistory(cluster: Cluster): () => Promise<readonly StoreEvent[]> {
+  const history: StoreEvent[] = [];
+  const watch = cluster.store.watch('', 1).subscribe((event) => history.push(event));
+  return async () => {
+    await cluster.ready();
+    await cluster.store.put('end', '', { timeoutMs: 60_000 });
+    while (!history.some(({ keyValue }) => keyValue.key === 'end')) await cluster.sleep(10);
+    watch.unsubscribe();
+    return history;
+  };
 }
 
 function judge(calls: readonly Call[], history: readonly StoreEvent[], knowsWritten: boolean) {
