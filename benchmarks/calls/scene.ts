@@ -22,7 +22,10 @@ export interface Site extends AsyncDisposable {
  * `calls` has names of test/repository/public-surface.txt, separated by commas, and maybe a remark in parentheses. It
  * is null for a preparation, which is not timed. A step makes one call with a large input, or `size` small calls.
  */
-export type Step<Subject> = readonly [calls: string | null, run: (subject: Subject) => unknown, only?: Mode];
+export type Step<Subject> = readonly [calls: string | null, run: Run<Subject>, only?: Mode];
+
+/** It has the type of a method, so that one list can hold scenes with different subjects. */
+type Run<Subject> = { run(subject: Subject): unknown }['run'];
 
 export interface Scene<Subject extends Site = Site> {
   /** What `size` counts. */

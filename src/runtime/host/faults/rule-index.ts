@@ -31,7 +31,7 @@ export class RuleIndex<Rule extends RuleEnds> {
     this.#rules = rules;
   }
 
-  /** Returns all rules that apply between two paths, and maybe others. They keep their order, which decides the draws. */
+  /** Returns the rules that apply between two paths, and maybe others. They keep their order, as do their draws. */
   candidates(from: string, to: string): readonly Rule[] {
     if (this.#rules.length <= fewRules) return this.#rules;
     this.#lookup ??= lookupOf(this.#rules);
