@@ -11,6 +11,7 @@ import { defer, finalize, type Observable } from 'rxjs';
 import { must } from '../../base/assert.ts';
 import type { WallMs } from '../../base/brand.ts';
 import type { BugName } from '../../base/bugs.ts';
+import { changeBetween } from '../../base/list-change.ts';
 import type { ClusterFabric, ScheduledTask } from '../../cluster/fabric/cluster-fabric.ts';
 import { noPodFaults, type PodFaults, type RealPod } from '../../kubernetes/ports/pod-faults.ts';
 import type { Role } from '../../runtime/actor/role.ts';
@@ -290,8 +291,11 @@ export class WorkerFabric implements ClusterFabric {
   }
 
   async setHostFaults(faults: HostFaults): Promise<void> {
+    const { actors = [], ...others } = faults;
+    // A thread that is starting gets all rules afterwards, and before its first actor.
+    const change = changeBetween(this.#hostFaults.actors ?? [], actors);
     this.#hostFaults = faults;
-    await this.#callAll((control) => control.setHostFaults(faults));
+    await this.#callAll((control) => control.setHostFaults(others, change));
   }
 
   async setPodFaults(faults: PodFaults, threads: readonly string[]): Promise<readonly RealPod[]> {

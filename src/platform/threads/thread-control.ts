@@ -5,9 +5,11 @@
 
 import type { MessagePort } from 'node:worker_threads';
 import type { BugName } from '../../base/bugs.ts';
+import type { ListChange } from '../../base/list-change.ts';
 import type { PodFaults, RealPod } from '../../kubernetes/ports/pod-faults.ts';
 import type { ActorSpec } from '../../runtime/host/cell.ts';
 import type { DeadLetter } from '../../runtime/host/delivery/dead-letters.ts';
+import type { ActorFaultRule } from '../../runtime/host/faults/actor-faults.ts';
 import type { HostFaults } from '../../runtime/host/faults/host-faults.ts';
 import type { FaultRule } from '../../runtime/host/faults/link-faults.ts';
 import type { HostReport } from '../../runtime/host/host-report.ts';
@@ -40,7 +42,8 @@ export interface ThreadControl {
   /** Applies all changes of the mesh that were posted before. */
   catchUp(): void | Promise<void>;
   setFaults(rules: readonly FaultRule[]): void | Promise<void>;
-  setHostFaults(faults: HostFaults): void | Promise<void>;
+  /** With `change`, the rules of actors are those of the former call with that change, because they can be many. */
+  setHostFaults(faults: HostFaults, change?: ListChange<ActorFaultRule>): void | Promise<void>;
   /** Resolves when they are in force, with the pods of this thread that run real programs. */
   setPodFaults(faults: PodFaults): Promise<readonly RealPod[]>;
   inspect(): HostReport | Promise<HostReport>;

@@ -5,11 +5,13 @@
 
 import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 import type { MonotonicMs, WallMs } from '../../base/brand.ts';
+import { withChange } from '../../base/list-change.ts';
 import { timerDelayMs } from '../../base/timer-limit.ts';
 import type { ClockReading } from '../../runtime/actor/input.ts';
 import { Directory } from '../../runtime/host/delivery/directory.ts';
 import { sentMessage } from '../../runtime/host/delivery/sent-message.ts';
 import type { Observe } from '../../runtime/host/delivery/transport.ts';
+import type { ActorFaultRule } from '../../runtime/host/faults/actor-faults.ts';
 import { type ProcessorFault, restMs, slowestOf } from '../../runtime/host/faults/slow-processor.ts';
 import { Host, type HostOptions } from '../../runtime/host/host.ts';
 import type { HostEvent, HostWorld } from '../../runtime/host/host-world.ts';
@@ -75,6 +77,7 @@ export class ThreadWorld implements HostWorld {
   readonly #peerClocks = new Map<string, ProcessClock>();
   #mesh: MeshMember | undefined;
   #placements: PlacementChannel | undefined;
+  #actorRules: readonly ActorFaultRule[] = [];
   #slowProcessors: readonly ProcessorFault[] = [];
   /** With a slow-CPU fault, the thread alternates between running and sleeping. This is when it must sleep next. */
   #runsUntilMs = 0;
@@ -201,10 +204,11 @@ export class ThreadWorld implements HostWorld {
       },
       catchUp: () => this.#mesh?.catchUp(),
       setFaults: (rules) => host.setFaults(rules),
-      setHostFaults: (faults) => {
+      setHostFaults: (faults, change) => {
+        this.#actorRules = change === undefined ? (faults.actors ?? []) : withChange(this.#actorRules, change);
         this.#slowProcessors = faults.processors.filter(({ thread }) => thread === host.thread);
         this.#runsUntilMs = 0;
-        host.setHostFaults(faults);
+        host.setHostFaults({ ...faults, actors: this.#actorRules });
       },
       setPodFaults,
       inspect: () => {
