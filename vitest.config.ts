@@ -46,7 +46,7 @@ export default defineConfig({
     // Files share a process: nothing is imported twice, and compiled code stays hot.
     isolate: false,
     // Transforming the sources takes longer than most test files run.
-    experimental: { fsModuleCache: true },
+    fsModuleCache: true,
     testTimeout: 120_000,
     hookTimeout: 120_000,
     // A busy machine needs more than the usual second.

@@ -17,7 +17,7 @@ export const msgpackrFiles = resolve(createRequire(import.meta.url).resolve('msg
 export const common: BuildOptions = {
   bundle: true,
   platform: 'node',
-  target: 'node20.19',
+  target: 'node26',
   sourcemap: true,
   logLevel: 'warning',
   // The ES module build of RxJS supports tree shaking. By default, the CommonJS build would be used for Node.js.

@@ -13,7 +13,7 @@ import {
   type Type,
   type TypeReference,
   type Symbol as TypeSymbol,
-} from 'typescript/unstable/sync';
+} from 'typescript/sync';
 import { addCommands } from '../src/cli/core/command-line.ts';
 import { addCompletionCommands } from '../src/cli/core/completion-commands.ts';
 import { entryPoints } from './entry-points.ts';

@@ -1,7 +1,7 @@
 /** Starts the programs of users, and ends them with all their processes. */
 import { type ChildProcess, type SpawnOptions, spawn, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import crossSpawn from 'cross-spawn';
+import { spawn as crossSpawn } from 'cross-spawn';
 import { system } from './system.ts';
 
 /**
@@ -9,9 +9,7 @@ import { system } from './system.ts';
  * shell interprets the arguments. Throws if a batch file would get a line break, which cannot be passed to it.
  */
 export function startProgram([name = '', ...args]: readonly string[], options: SpawnOptions): ChildProcess {
-  // For a missing program, cross-spawn would start cmd.exe, and report the error only after the event `spawn`.
-  const isFound = crossSpawn._parse(name, args, options).file !== undefined;
-  return (isFound ? crossSpawn : spawn)(name, args, options);
+  return crossSpawn(name, args, options);
 }
 
 /** Starts a program that `signalTree` can end with all its processes. */

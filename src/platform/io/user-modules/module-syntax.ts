@@ -3,7 +3,7 @@
  * loader can wrap the code in a function. The statements are overwritten with spaces, and `import(` becomes `__load(`.
  * All other code keeps its line and column, so the source map stays valid.
  */
-import type { ImportSpecifier } from 'es-module-lexer';
+import type { ImportSpecifier } from 'es-module-lexer/minimal';
 import { libraries } from './libraries.ts';
 
 export interface ImportStatement {
@@ -31,9 +31,7 @@ const dynamicType = 2;
 const bindingForm = /(?:("(?:[^"\\]|\\.)*"|[^\s,{}]+) as )?([^\s,{}]+)/g;
 
 export function readModuleSyntax(code: string): ModuleSyntax {
-  const { startLexer, lex } = libraries();
-  startLexer();
-  const [found, exported] = lex(code);
+  const [found, exported] = libraries().lex(code);
   const statements = found.filter(({ t }) => t === staticType);
   const calls = found.filter(({ t }) => t === dynamicType);
   const blank = (from: number, to: number) => ({ from, text: code.slice(from, to).replace(/[^\n]/g, ' ') });

@@ -61,7 +61,7 @@ async function run(source: string): Promise<string> {
     packages: 'external',
     tsconfigRaw: {},
     format: 'esm',
-    target: 'node20.19',
+    target: 'node26',
   });
   const { stdout, stderr } = await promisify(execFile)(process.execPath, [program], { cwd: folder });
   expect(stderr).toBe('');

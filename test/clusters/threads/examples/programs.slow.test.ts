@@ -29,7 +29,7 @@ beforeAll(async () => {
     ...ownFiles,
     outdir: folder,
     format: 'esm',
-    target: 'node20.19',
+    target: 'node26',
     outExtension: { '.js': '.mjs' },
   });
   await writeTypes(join(folder, 'types'));
