@@ -1,7 +1,6 @@
 /** Writes the table of "Find bugs" in docs/reference/performance.md, from the recorded searches. `npm run docs`. */
 import { writeFileSync } from 'node:fs';
 import { readRecord, type SearchResult } from '../benchmarks/user-bugs-record.ts';
-import { groupBy } from '../src/base/group-by.ts';
 import { withTable } from './markdown-table.ts';
 import { repositoryText } from './repository-text.ts';
 
@@ -11,7 +10,7 @@ const columns = [0, 1, 2];
 
 export function userBugRows(record: readonly SearchResult[]): readonly (readonly string[])[] {
   const programs = Array.from(
-    groupBy(record, ({ program }) => program),
+    Map.groupBy(record, ({ program }) => program),
     ([program, searches]) => [
       program,
       searches.map(({ runs, isFound }) => (isFound ? runs : `**>${runs}**`)).join(', '),

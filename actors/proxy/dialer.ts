@@ -9,7 +9,6 @@ import {
   concatMap,
   endWith,
   filter,
-  groupBy,
   map,
   merge,
   mergeMap,
@@ -39,7 +38,7 @@ export function dialer$(
   context: StreamContext,
 ): Observable<Effect> {
   return eventsOf(inputs$, 'dialer').pipe(
-    groupBy(({ connection }) => connection, { duration: closed$ }),
+    Map.groupBy(({ connection }) => connection, { duration: closed$ }),
     mergeMap((events$) =>
       events$.pipe(
         filter((event) => event.type === 'requested'),

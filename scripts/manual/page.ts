@@ -43,9 +43,7 @@ export function commandsOf({ code }: Block): string {
  * expression for the parts of lines that depend on the run, which are removed from both sides.
  */
 export function showsOutput(shown: string, printed: string, varying = ''): boolean {
-  const pattern = linesOf(shown, varying).map((line) =>
-    line === gap ? '(?:.*\n)*?' : `${line.replace(/\W/g, '\\$&')}\n`,
-  );
+  const pattern = linesOf(shown, varying).map((line) => (line === gap ? '(?:.*\n)*?' : `${RegExp.escape(line)}\n`));
   return new RegExp(`^${pattern.join('')}$`).test(`${linesOf(printed, varying).join('\n')}\n`);
 }
 

@@ -12,10 +12,8 @@ export class EndSignals {
   readonly #removeListeners: () => void;
 
   constructor() {
-    let tell = (_signal: EndSignal): void => {};
-    this.asked = new Promise((resolve) => {
-      tell = resolve;
-    });
+    const { promise, resolve: tell } = Promise.withResolvers<EndSignal>();
+    this.asked = promise;
     let isAsked = false;
     const onSignal = (signal: EndSignal): void => {
       // A second signal ends the process at once.

@@ -48,10 +48,7 @@ class Gate {
 
   close(): void {
     if (this.#closed !== null) return;
-    let open = (): void => {};
-    const opened = new Promise<void>((resolve) => {
-      open = resolve;
-    });
+    const { promise: opened, resolve: open } = Promise.withResolvers<void>();
     this.#closed = { opened, open };
   }
 

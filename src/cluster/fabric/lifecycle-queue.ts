@@ -110,10 +110,7 @@ export class LifecycleQueue implements WaitClock {
   ): Promise<Result> {
     return this.run(refusal, async () => {
       const earlier = keys.flatMap((key) => queues.get(key) ?? []);
-      let end = (): void => {};
-      const ended = new Promise<void>((resolve) => {
-        end = resolve;
-      });
+      const { promise: ended, resolve: end } = Promise.withResolvers<void>();
       for (const key of keys) queues.set(key, ended);
       try {
         if (earlier.length > 0) await this.#fabric.drive(Promise.all(earlier));

@@ -23,7 +23,6 @@ import { StoreRequestError } from '../../store/client/store-request-error.ts';
 import { everyKey, type KeyRange, prefixRange, singleKey } from '../../store/mvcc/key-range.ts';
 import type { KeyValue, LeaseId, Revision } from '../../store/mvcc/key-value.ts';
 import { attempt } from '../common/attempt.ts';
-import { groupBy } from '../common/core/collections.ts';
 import { lastSegment, namesInText } from '../stress/core/names.ts';
 import { type CheckResult, findingOf, notApplied, type Stuck, unknownFinding } from '../stress/core/verdict.ts';
 import { WorkloadInvariant } from '../stress/core/workload-invariant.ts';
@@ -149,7 +148,7 @@ export class ConvergenceCheck {
     const { etcd } = cluster.inspection.options;
     const atMs = cluster.nowMs();
     const explained = new Map<PendingWork, { readonly stuck: Stuck }>();
-    for (const own of groupBy(lasting, ({ claim }) => claim).values())
+    for (const own of Map.groupBy(lasting, ({ claim }) => claim).values())
       for (const work of own.slice(0, explainedMax))
         explained.set(work, { stuck: await explainPendingWork(cluster, work, lasting) });
     return Object.entries(convergenceClaims).flatMap(([name, text]) => {

@@ -12,7 +12,6 @@ import { mastersOf } from '../../cluster/options/core/control-plane.ts';
 import { ClusterOptionsError } from '../../cluster/options/options.ts';
 import { WorkerPool } from '../../platform/io/pools/worker-pool.ts';
 import { checkArguments } from '../common/argument-checks.ts';
-import { groupBy } from '../common/core/collections.ts';
 import { functionIn } from '../engine/failure-file.ts';
 import { runWork } from '../engine/run-trial.ts';
 import { runEach } from '../engine/search.ts';
@@ -110,7 +109,7 @@ function designTaskOf(name: string, design: Design, options: DesignOptions): Pla
 /** Returns the largest number of masters that share a region. */
 function mostInRegion({ cluster, regions }: PlacedDesign): number {
   const [masters] = memberNames(mastersOf(cluster).length, 0);
-  const groups = groupBy(masters, (master) => regionOf(regions.members, master));
+  const groups = Map.groupBy(masters, (master) => regionOf(regions.members, master));
   return Math.max(...Array.from(groups.values(), ({ length }) => length));
 }
 

@@ -5,7 +5,6 @@
  */
 
 import { Subscription } from 'rxjs';
-import { groupBy } from '../../base/group-by.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { InjectedFault } from '../../cluster/faults/core/report.ts';
 import { hasFakeContainers } from '../../cluster/options/default-parts.ts';
@@ -57,7 +56,7 @@ export class Evidence {
 
   /** The number of new connections after which a Service has chosen each of its replicas, most likely. */
   get requestsMin(): number {
-    const replicas = groupBy(this.formerPods, (pod) => controllerOf(pod)?.uid ?? uidOf(pod));
+    const replicas = Map.groupBy(this.formerPods, (pod) => controllerOf(pod)?.uid ?? uidOf(pod));
     return choicesToReach(Math.max(1, ...Array.from(replicas.values(), ({ length }) => length)));
   }
 

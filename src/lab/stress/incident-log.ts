@@ -10,7 +10,6 @@ import { SecretValues } from '../../kubernetes/api/secret-values.ts';
 import { withoutOwnFrames } from '../../platform/system/stack-frames.ts';
 import { Deadline } from '../../waiting/deadline.ts';
 import { recoveryOf } from '../checks/core/exemptions.ts';
-import { groupBy } from '../common/core/collections.ts';
 import { sourceOf } from '../user-code/user-lines.ts';
 import { acceptAdvice, type Explanation, eventSlackMs, explain, type Incident, type Topic } from './core/incidents.ts';
 import { namesInText } from './core/names.ts';
@@ -102,11 +101,11 @@ export class IncidentLog {
 
   /** Returns a finding for each of these topics and each other one with an incident, and counts the explained ones. */
   results(topics: readonly Topic[]): readonly CheckResult[] {
-    const byTopic = groupBy(this.#judged(), ({ incident }) => incident.topic);
+    const byTopic = Map.groupBy(this.#judged(), ({ incident }) => incident.topic);
     return [...new Set([...topics, ...byTopic.keys()])].flatMap((topic) => {
       const invariant = new WorkloadInvariant(topic.about, topic.claim, () => this.#cluster.nowMs());
       const own = byTopic.get(topic) ?? [];
-      const kinds = [...groupBy(own, ({ incident, explanation }) => `${incident.name} ${explanation}`).values()];
+      const kinds = [...Map.groupBy(own, ({ incident, explanation }) => `${incident.name} ${explanation}`).values()];
       const explained = kinds.filter(([first]) => first?.explanation !== null);
       for (const [index, same] of explained.entries())
         invariant.skip(index < kindsMax ? this.#reasonOf(same[0] as Judged) : 'further kinds', same.length);

@@ -20,7 +20,6 @@
 
 import { assert } from '../../base/assert.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
-import { groupBy } from '../../base/group-by.ts';
 import { TimerQueue } from '../../base/timer-queue.ts';
 import { type KubeObject, nameOf, namespaceOf, uidOf } from '../../kubernetes/api/object-meta.ts';
 import type { Node } from '../../kubernetes/kinds/node/strategy.ts';
@@ -326,8 +325,8 @@ export class Kubelet {
     if (!this.#hasPods) return;
     this.#hasList = true;
     const pass = this.#passAt(moment);
-    const sandboxesOf = groupBy(sandboxes, ({ config }) => config.uid);
-    const containersOf = groupBy(containers, ({ podUid }) => podUid);
+    const sandboxesOf = Map.groupBy(sandboxes, ({ config }) => config.uid);
+    const containersOf = Map.groupBy(containers, ({ podUid }) => podUid);
     for (const [uid, managed] of this.#pods) {
       this.#withPod(uid, pass, ({ worker }) => {
         worker.observe(sandboxesOf.get(uid) ?? [], containersOf.get(uid) ?? [], pass);

@@ -62,10 +62,6 @@ function contentOf(path: string): Buffer | undefined {
   }
 }
 
-/** Node.js 20 has these, but the library of our TypeScript target does not. */
-type Resizable = ArrayBuffer & { resize(length: number): void };
-const Resizable = ArrayBuffer as unknown as new (length: number, options: { maxByteLength: number }) => Resizable;
-
 /**
  * Joins files and bytes in memory that `release` returns to the system at once. An ordinary buffer stays until a full
  * collection, and then the C library keeps it: 10 MB for each master.
@@ -73,7 +69,7 @@ const Resizable = ArrayBuffer as unknown as new (length: number, options: { maxB
 function readBriefly(sources: readonly (string | Buffer)[]): Buffer {
   const lengths = sources.map((source) => (typeof source === 'string' ? statSync(source).size : source.length));
   const maxByteLength = lengths.reduce((sum, length) => sum + length, 0);
-  const bytes = Buffer.from(new Resizable(maxByteLength, { maxByteLength }), 0, maxByteLength);
+  const bytes = Buffer.from(new ArrayBuffer(maxByteLength, { maxByteLength }), 0, maxByteLength);
   let at = 0;
   for (const [index, source] of sources.entries()) {
     const part = bytes.subarray(at, at + (lengths[index] ?? 0));
@@ -97,5 +93,5 @@ function fill(part: Buffer, path: string): void {
 }
 
 function release(bytes: Buffer): void {
-  (bytes.buffer as Resizable).resize(0);
+  (bytes.buffer as ArrayBuffer).resize(0);
 }

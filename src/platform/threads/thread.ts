@@ -98,10 +98,8 @@ export class WorkerThread implements Thread {
     const assignment = { thread, clusterSeed, bugs, state, clock, podPorts: podPorts?.memory ?? null, reports };
     this.#acquired = acquireWorker({ entry, resourceLimits }, assignment);
     const { threadId } = this.#acquired.worker;
-    let resolve = (_exit: ThreadExit): void => {};
-    this.exited = new Promise((settle) => {
-      resolve = settle;
-    });
+    const { promise, resolve } = Promise.withResolvers<ThreadExit>();
+    this.exited = promise;
     this.#onExit = () => {
       this.#hasEnded = true;
       Atomics.notify(this.#state, 0);

@@ -41,8 +41,7 @@ export class ThreadDrains {
     while (this.#drains.has(thread)) await this.#drains.get(thread)?.done;
     const fabric = this.#fabric;
     if (!this.#launcher.isUp(thread)) return;
-    let finish = (): void => {};
-    const reported = new Promise<void>((resolve) => (finish = resolve));
+    const { promise: reported, resolve: finish } = Promise.withResolvers<void>();
     const done = waitAtMost(fabric, reported, stopGraceMs, outlastsPause).then(() => void this.#drains.delete(thread));
     this.#drains.set(thread, { done, finish });
     fabric.resumeThread(thread);

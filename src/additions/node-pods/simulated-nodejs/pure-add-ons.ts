@@ -45,9 +45,8 @@ function timed(real: Callback, usualMs: (args: readonly unknown[]) => number, { 
     const afterWork = (work: Promise<unknown>, deliver: () => void): void =>
       deliverAfter(simulated, work, () => void simulated.startTimer('setTimeout', deliver, durationMs(), []));
     if (typeof callback === 'function') {
-      let end: (results: readonly unknown[]) => void;
       let results: readonly unknown[] = [];
-      const work = new Promise((resolve) => (end = resolve));
+      const { promise: work, resolve: end } = Promise.withResolvers();
       const result = unscoped(() => real(...args.slice(0, -1), (...given: unknown[]) => end((results = given))));
       afterWork(work, () => callback(...results));
       return result;

@@ -9,7 +9,7 @@ import { type AnyObject, uidOf } from '../../../kubernetes/api/object-meta.ts';
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ReplicaSet } from '../../../kubernetes/kinds/replicaset/strategy.ts';
 import type { Service } from '../../../kubernetes/kinds/service/types.ts';
-import { addTo, groupBy } from '../../../lab/common/core/collections.ts';
+import { addTo } from '../../../lab/common/core/collections.ts';
 import { type NameMask, stableName } from '../../../lab/controllers/core/random-names.ts';
 import { hashLabels, writtenFields } from './cluster-values.ts';
 import { fieldsOf } from './compared-fields.ts';
@@ -57,7 +57,7 @@ export class RunState {
         if (hashLabels.includes(name)) this.#masks.set(String(value).replace(/.*-/, ''), '*');
       }
     }
-    this.#groups = groupBy(changes, ({ name, object: { metadata } }) =>
+    this.#groups = Map.groupBy(changes, ({ name, object: { metadata } }) =>
       maskName(
         this.#masked(name.replace(`/${metadata.name}`, `/${stableName(metadata)}`)).replaceAll('<deleted>', '*'),
       ),
@@ -83,7 +83,7 @@ export class RunState {
 
   /** Returns, for each object with this name, the values that a field has had, and the step in which each appeared. */
   valuesOf(name: string, path: string): readonly ReadonlyMap<string, number>[] {
-    return Array.from(groupBy(this.get(name).changes, ({ object }) => uidOf(object)).values(), (changes) => {
+    return Array.from(Map.groupBy(this.get(name).changes, ({ object }) => uidOf(object)).values(), (changes) => {
       const values = new Map<string, number>();
       for (const change of changes) {
         const fields = this.#fields.get(change) ?? new Map(this.#fieldsOf(change.object));

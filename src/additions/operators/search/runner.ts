@@ -78,10 +78,7 @@ export class Runner {
 
   /** Resolves when a run may start, with a function that frees its slot once the operator has started. */
   async #acquireStartSlot(): Promise<() => void> {
-    let started = (): void => {};
-    const start = new Promise<void>((resolve) => {
-      started = resolve;
-    });
+    const { promise: start, resolve: started } = Promise.withResolvers<void>();
     this.#starts.push(start);
     await this.#starts.shift();
     return started;

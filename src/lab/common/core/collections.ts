@@ -1,5 +1,4 @@
 /** Small helpers for searching and grouping lists, which the lab's checks and reports share. */
-export { groupBy } from '../../../base/group-by.ts';
 
 /** Counts the items up to a time or a revision, by bisection. They must be in that order. */
 export function countUpTo<Item>(items: readonly Item[], last: number, valueOf: (item: Item) => number): number {

@@ -3,7 +3,6 @@
  * or an operator process has survived.
  */
 
-import { groupBy } from '../../common/core/collections.ts';
 import { countText } from '../../reports/core/format.ts';
 import { outcomeOf } from '../../reports/core/outcome.ts';
 import type { TextReport } from '../../reports/core/report.ts';
@@ -123,7 +122,7 @@ export function summaryOf<Result extends Tested>(
 
 /** Returns a line for each fault. Each error is printed once. */
 function briefLines(results: readonly Tested[]): readonly string[] {
-  return [...groupBy(results, ({ errors }) => errors[0])].flatMap(([error, same]) =>
+  return [...Map.groupBy(results, ({ errors }) => errors[0])].flatMap(([error, same]) =>
     same.map(({ faults, isHit, isUnsteady, runs = 1 }, index) => {
       const repetition = runs === 1 ? 'was not run again' : `${runs} runs`;
       const remarks = [...(isHit ? [] : ['not injected']), ...(isUnsteady ? [repetition] : [])].join(', ');

@@ -3,7 +3,6 @@
  * question of the experiment and its answer, followed by the figures and charts.
  */
 
-import { groupBy } from '../../common/core/collections.ts';
 import { countText, listText, profileNote } from '../../reports/core/format.ts';
 import type { Block, Condition, ReportPage, ReportSection } from '../../reports/core/report-page.ts';
 import { type Experiment, setupItems } from './experiment.ts';
@@ -80,7 +79,7 @@ interface Measures {
 }
 
 function measuresOf(rows: readonly DesignRow[], runs: readonly DesignRun[]): Measures {
-  const singles = groupBy(
+  const singles = Map.groupBy(
     runs.map((run) => rowOf(run.design, [run])),
     ({ design }) => design,
   );

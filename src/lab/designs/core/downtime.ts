@@ -1,5 +1,4 @@
 /** Finds the times without service in a run of `compare`: for all clients together, for each one, and for one fault. */
-import { groupBy } from '../../common/core/collections.ts';
 import { quantile } from '../../reports/core/statistics.ts';
 import type { DesignFault, DesignRun, Operation } from './run.ts';
 
@@ -36,7 +35,7 @@ export function gapsOf(load: Load): readonly Gap[] {
 
 /** Returns the gaps of each client of a region. One with a healthy master must not hide the outage of another one. */
 export function gapsIn(region: string, load: Load): readonly Gap[] {
-  const successes = groupBy(load.operations[region] ?? [], ({ client }) => client);
+  const successes = Map.groupBy(load.operations[region] ?? [], ({ client }) => client);
   const failed = (load.failures ?? []).flatMap((failure) => (failure.region === region ? failure.client : []));
   const clients = [...new Set([...successes.keys(), ...failed])];
   if (clients.length === 0) return gapsBetween([], load);
@@ -62,7 +61,7 @@ function gapsBetween(successes: readonly Operation[], { lastedMs, untilMs = last
 }
 
 function usualPauseMs(successes: readonly Operation[]): number {
-  const pauses = [...groupBy(successes, ({ client }) => client).values()].flatMap((own) =>
+  const pauses = [...Map.groupBy(successes, ({ client }) => client).values()].flatMap((own) =>
     own.slice(1).map(({ atMs }, index) => Math.abs(atMs - (own[index]?.atMs ?? 0))),
   );
   return pauses.length === 0 ? 0 : quantile(pauses, 0.5);

@@ -7,7 +7,6 @@ import { faultNames } from '../../../cluster/faults/core/kinds.ts';
 import type { FaultPlan, FaultStep } from '../../../cluster/faults/core/plan.ts';
 import { mastersOf } from '../../../cluster/options/core/control-plane.ts';
 import type { FaultRule } from '../../../runtime/host/faults/link-faults.ts';
-import { groupBy } from '../../common/core/collections.ts';
 import { countText, durationText, listText } from '../../reports/core/format.ts';
 import type { Recording } from '../../reports/core/picture/recording.ts';
 import type { Condition } from '../../reports/core/report-page.ts';
@@ -93,7 +92,7 @@ function linkTexts(links: readonly FaultRule[]): readonly string[] {
     const delay = delayMaxMs > 0 ? [`${[...new Set([delayMinMs, delayMaxMs])].join('–')} ms delay`] : [];
     return listText([...delay, ...fieldTexts(rest)]);
   };
-  return Array.from(groupBy(links, effectOf), ([effect, rules]) => {
+  return Array.from(Map.groupBy(links, effectOf), ([effect, rules]) => {
     if (rules.some(({ from, to }) => from === '*' && to === '*')) return `${effect} on all links`;
     const pairs = rules.flatMap(({ from, to }) => (from === to ? [] : `from ${from} to ${to}`));
     return `${effect} ${pairs.length === 1 ? pairs[0] : `on ${countText(pairs.length, 'link')}`}`;
@@ -132,7 +131,7 @@ interface Load {
 
 export function loadTexts({ clients, workload, rate, timeoutMs, lastedMs, regions }: Load): readonly string[] {
   const groups = Array.from(
-    groupBy(clients, (region) => region),
+    Map.groupBy(clients, (region) => region),
     ([region, { length }]) => `${countText(length, 'client')}${inRegion(region)}`,
   );
   const work = workload === undefined ? 'creates ConfigMaps' : 'runs a custom workload';

@@ -4,7 +4,6 @@
  * one fault.
  */
 
-import { groupBy } from '../../common/core/collections.ts';
 import { countText, durationText, listText, profileNote, type Table, tableOf } from '../../reports/core/format.ts';
 import type { Condition, ReportPage, ReportSection } from '../../reports/core/report-page.ts';
 import { type Experiment, setupItems } from './experiment.ts';
@@ -31,7 +30,7 @@ const faultTexts: Readonly<Record<FailoverFault, { readonly done: string; readon
 const phasesNote = `Times count from the fault. A phase counts only the rounds in which the failed master was the leader for it: of the store, the controllers or the scheduler. The expected times follow from the configured timings. A phase that did not end counts as ${durationText(phaseLimitMs)} in sentences and charts, and is left out of the times in tables.`;
 
 export function failoverPage(all: readonly Series[], experiment: Experiment): ReportPage {
-  const byFault = [...groupBy(all, ({ fault }) => fault)];
+  const byFault = [...Map.groupBy(all, ({ fault }) => fault)];
   const happenings = byFault.map(([fault]) => faultTexts[fault].done);
   const lone = [...new Set(all.flatMap(({ name, isLone }) => (isLone ? quoted(name) : [])))];
   const outages = byFault.map(([fault, own]) =>
@@ -73,7 +72,7 @@ function downtimes(all: readonly Series[]): readonly Measure[] {
 
 function conditionsOf(all: readonly Series[], experiment: Experiment): readonly Condition[] {
   const faults = Array.from(
-    groupBy(all, ({ fault }) => fault),
+    Map.groupBy(all, ({ fault }) => fault),
     ([name, own]) => {
       const counts = [...new Set(own.map(({ rounds }) => countText(rounds.length, 'round')))];
       return { name, text: `${faultTexts[name].text} (${listText(counts, 'or')})` };

@@ -3,7 +3,6 @@
  * and phase of the recovery.
  */
 
-import { groupBy } from '../../common/core/collections.ts';
 import { type Distribution, distributionOf } from '../../reports/core/statistics.ts';
 import { type FailoverPhase, type FailoverRound, type FailoverSetup, roleOf, roundsOf } from './failover-round.ts';
 
@@ -29,7 +28,7 @@ export const writesNote =
 
 /** Returns the series by fault and then setup, in the order of measurement. */
 export function seriesOf(setups: readonly FailoverSetup[], measured: readonly FailoverRound[]): readonly Series[] {
-  return [...groupBy(measured, ({ fault }) => fault)]
+  return [...Map.groupBy(measured, ({ fault }) => fault)]
     .flatMap(([fault, all]) =>
       setups.map((setup) => ({ fault, rounds: all.filter((round) => round.setup === setup.name), ...setup })),
     )

@@ -3,7 +3,6 @@
  * is the median over all seeds, with a confidence interval. Two designs whose intervals overlap may be equal.
  */
 
-import { groupBy } from '../../common/core/collections.ts';
 import { medianInterval, quantile } from '../../reports/core/statistics.ts';
 import { aftermathEndMs, type Gap, gapsAround, gapsIn, gapsOf, longestOf, type RunDowntime } from './downtime.ts';
 import { type Phase, phaseOf, phases } from './phases.ts';
@@ -169,7 +168,7 @@ function faultRowsOf(measured: readonly MeasuredRun[]): readonly FaultRow[] {
     const named = ({ faults }: DesignRun): readonly DesignFault[] => faults.filter((fault) => fault.name === name);
     const hit = measured.filter(({ run }) => named(run).length > 0);
     const moves = hit.flatMap((each) => named(each.run).flatMap((fault) => leaderMove(each, fault) ?? []));
-    const counted = [...groupBy(moves, ({ from, to }) => `${from}\n${to}`).values()];
+    const counted = [...Map.groupBy(moves, ({ from, to }) => `${from}\n${to}`).values()];
     const leaders = counted.flatMap(([move, ...rest]) => (move ? { ...move, times: rest.length + 1 } : []));
     return {
       name,

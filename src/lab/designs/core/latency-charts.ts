@@ -3,7 +3,7 @@
  * (a named set of cluster options).
  */
 
-import { addTo, countUpTo, groupBy } from '../../common/core/collections.ts';
+import { addTo, countUpTo } from '../../common/core/collections.ts';
 import { durationText } from '../../reports/core/format.ts';
 import type { LatencyChart, LatencyCharts, Period } from '../../reports/core/report-page.ts';
 import { quantile, rounded } from '../../reports/core/statistics.ts';
@@ -44,7 +44,7 @@ function chartOf(name: string, runs: readonly DesignRun[], shownMs: number): Lat
   const failures = runs.flatMap((run) =>
     (run.failures ?? []).map(({ atMs, ms, isUnclear }) => ({ at: secondsOf(middleMs(shownMs, atMs + ms)), isUnclear })),
   );
-  const counted = groupBy(failures, ({ at, isUnclear }) => `${at} ${isUnclear}`);
+  const counted = Map.groupBy(failures, ({ at, isUnclear }) => `${at} ${isUnclear}`);
   return {
     name,
     runs: runs.length,
@@ -80,7 +80,7 @@ function linesOf(run: DesignRun, outages: readonly Gap[], shownMs: number): Late
     const latencies = new Map<number, number[]>();
     for (const { atMs, ms } of operations) addTo(latencies, middleMs(shownMs, atMs + ms), ms);
     const inOrder = [...latencies].toSorted(([one], [other]) => one - other);
-    return Array.from(groupBy(inOrder, outagesBefore).values(), (piece) => ({
+    return Array.from(Map.groupBy(inOrder, outagesBefore).values(), (piece) => ({
       clients,
       points: piece.map(([atMs, all]) => [secondsOf(atMs), Math.max(1, rounded(quantile(all, 0.5)))] as const),
     }));

@@ -4,7 +4,6 @@
  * overlap, and builds the charts.
  */
 
-import { groupBy } from '../../common/core/collections.ts';
 import { countText, durationText, listText } from '../../reports/core/format.ts';
 import type { Block, IntervalChart } from '../../reports/core/report-page.ts';
 import { confidentSamples, medianInterval, quantile } from '../../reports/core/statistics.ts';
@@ -52,7 +51,7 @@ export function resultSentence(measures: readonly Measure[], run: string, scope 
     const own = findings.filter((finding) => finding.type === type);
     if (own.length === 0) return [];
     const texts = Array.from(
-      groupBy(own, ({ subject }) => subject),
+      Map.groupBy(own, ({ subject }) => subject),
       ([subject, group]) => clause(subject, listText(group.map(({ text }) => text))),
     );
     const runs = Math.min(...own.map((finding) => finding.runs));

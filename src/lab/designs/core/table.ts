@@ -2,7 +2,6 @@
  * Builds the tables of `compare` for both the text and the HTML report. They have rows for each design (a named set of
  * cluster options), for each of its faults, and for each region and phase of its load.
  */
-import { groupBy } from '../../common/core/collections.ts';
 import { type Column, countText, secondsText, type Table, tableOf } from '../../reports/core/format.ts';
 import { confidentSamples } from '../../reports/core/statistics.ts';
 import type { DesignRow, DowntimeFigures, FaultRow, Figure, PhaseRow } from './figures.ts';
@@ -101,7 +100,7 @@ function boundOf({ isAtLeast }: Downtime): string {
 /** With regions, a master's number matters less than its region. */
 function leadersText({ leaders }: FaultRow): string {
   const placeOf = (leader: string): string => leader.replace(/^\S+ in /, '');
-  const groups = groupBy(leaders, ({ from, to }) => (from === to ? 'same' : placeOf(to ?? 'unknown')));
+  const groups = Map.groupBy(leaders, ({ from, to }) => (from === to ? 'same' : placeOf(to ?? 'unknown')));
   const counted = Array.from(groups, ([text, own]) => ({
     text,
     times: own.reduce((sum, { times }) => sum + times, 0),
@@ -162,7 +161,7 @@ export function tableLegend(runs: readonly DesignRun[]): string {
 
 /** Returns warnings about runs that did not get the same faults, and about faults that were not injected. */
 export function faultNotes(runs: readonly DesignRun[]): readonly string[] {
-  const designs = [...groupBy(runs, ({ design }) => design)];
+  const designs = [...Map.groupBy(runs, ({ design }) => design)];
   // A larger design has more turns.
   const kindsOf = ({ faults }: DesignRun): string =>
     String(faults.flatMap(({ fault, isTurn }) => (isTurn === true ? [] : fault)).toSorted());

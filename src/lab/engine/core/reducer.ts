@@ -2,7 +2,6 @@
  * Shrinks a fault plan that causes a failure, by delta debugging. The algorithm is a pure generator function that
  * yields candidate plans, and `../reduce.ts` runs them and reports back whether each one still fails.
  */
-import { groupBy } from '../../../base/group-by.ts';
 import { offset, timingFields } from '../../../cluster/faults/core/forms.ts';
 import { faultKinds } from '../../../cluster/faults/core/kinds.ts';
 import type { FaultTiming } from '../../../cluster/faults/core/plan.ts';
@@ -50,7 +49,7 @@ function* withFewerSteps<Step>(all: readonly Step[]): Reduction<Step> {
  * because they multiply.
  */
 function* withOneTrigger<Step extends object>(all: readonly Step[]): Reduction<Step> {
-  const groups = [...groupBy(all, occurrencesOf).values()];
+  const groups = [...Map.groupBy(all, occurrencesOf).values()];
   for (const group of groups.length > 1 ? groups.toReversed() : []) {
     const { when, every, within }: FaultTiming = group[0] ?? {};
     if (when === undefined || (every ?? within) !== undefined || group.some((step) => 'duplicate' in step)) continue;
@@ -87,7 +86,7 @@ function occurrencesOf({ when, skip, times }: FaultTiming): string {
 /** Bisects the occurrences of each trigger. Steps that wait for the same occurrences stay together. */
 function* withFewerOccurrences<Step extends object>(all: readonly Step[]): Reduction<Step> {
   let steps = all;
-  for (const group of groupBy([...all.entries()], ([, step]) => occurrencesOf(step)).values()) {
+  for (const group of Map.groupBy([...all.entries()], ([, step]) => occurrencesOf(step)).values()) {
     const untried = halvesOf(group[0]?.[1] ?? {});
     for (let half = untried.shift(); half !== undefined; half = untried.shift()) {
       const fewer = steps.map((step, index) => (group.some(([own]) => own === index) ? { ...step, ...half } : step));

@@ -7,7 +7,6 @@
 import type { Random } from '../../../base/random.ts';
 import type { FaultName } from '../../../cluster/faults/core/kinds.ts';
 import type { FaultAction, FaultStep, FaultTrigger } from '../../../cluster/faults/core/plan.ts';
-import { groupBy } from '../../common/core/collections.ts';
 import { isActor, type Place, roleOf } from './places.ts';
 import { msText } from './timeouts.ts';
 
@@ -69,14 +68,14 @@ export function peerGroups(spawned: readonly string[], places: readonly Place[])
         .map(parentOf)
         .filter((parent) => sending.has(parent)),
     );
-    const families = groupBy(
+    const families = Map.groupBy(
       [...new Set([...senders, ...members])].filter((one) => isActor(one) && shared.has(parentOf(one))),
       parentOf,
     ).values();
     return [...families].filter(({ length }) => length > 1).flat();
   });
   const actors = new Set([...spawned.map((name) => `actor ${name}`), ...talking]);
-  const groups = [...groupBy([...actors], parentOf).values()];
+  const groups = [...Map.groupBy([...actors], parentOf).values()];
   return groups.length > 1 ? groups.filter(({ length }) => length > 1) : groups;
 }
 
@@ -88,7 +87,7 @@ export function drawActorFaults(
   random: Random,
 ): readonly FaultStep[] {
   // Actors whose names differ only in their numbers are replicas, and the others may be their clients.
-  const roles = [...groupBy(group, roleOf).values()].filter(({ length }) => length > 2);
+  const roles = [...Map.groupBy(group, roleOf).values()].filter(({ length }) => length > 2);
   const peers = roles.length > 0 && random.chance(0.5) ? random.pick(roles) : group;
   return [
     ...(peers.length > 1 ? network(runMs, duplicates, random) : []),

@@ -3,7 +3,6 @@
  * that were skipped.
  */
 
-import { groupBy } from '../../common/core/collections.ts';
 import { countText } from '../../reports/core/format.ts';
 import { evidenceClaims, isGap } from '../../stress/core/evidence/rule.ts';
 import type { StressVerdict } from '../../stress/core/verdict.ts';
@@ -28,7 +27,7 @@ export class CheckTally {
   take({ findings, notApplied }: Pick<StressVerdict, 'findings' | 'notApplied'>): void {
     const untested = new Set(findings.filter(({ claim }) => claim === evidenceClaims.work).map(({ about }) => about));
     const results = [...findings.filter((finding) => !isGap(finding)), ...notApplied];
-    for (const [claim, own] of groupBy(results, (result) => `${result.about}: ${withoutFigures(result.claim)}`)) {
+    for (const [claim, own] of Map.groupBy(results, (result) => `${result.about}: ${withoutFigures(result.claim)}`)) {
       const tally = this.#checks.get(claim) ?? { runs: 0, applied: 0, notApplied: {} };
       const skip = (reason: string, count: number): void => {
         tally.notApplied[reason] = (tally.notApplied[reason] ?? 0) + count;

@@ -3,7 +3,6 @@
  * (a kind of request, a pod, an actor or a node).
  */
 
-import { groupBy } from '../../common/core/collections.ts';
 import { countText, shortened } from '../../reports/core/format.ts';
 import type { FaultGrid, ReportPage, ReportSection } from '../../reports/core/report-page.ts';
 import { planText } from './plan-text.ts';
@@ -47,19 +46,19 @@ function headlineOf({ claim, error, placed, wrong }: FuzzFailure): string {
 /** Separates places that have no fault in common, such as requests and nodes, so that each grid has few columns. */
 function familiesOf(singleFaults: readonly SingleFault[]): readonly (readonly SingleFault[])[] {
   let families: readonly ReadonlySet<string>[] = [];
-  for (const rows of groupBy(singleFaults, ({ place }) => place).values()) {
+  for (const rows of Map.groupBy(singleFaults, ({ place }) => place).values()) {
     const own = rows.map(({ fault }) => fault);
     const related = families.filter((family) => own.some((fault) => family.has(fault)));
     const merged = new Set([...own, ...related.flatMap((family) => [...family])]);
     families = [...families.filter((family) => !related.includes(family)), merged];
   }
-  return [...groupBy(singleFaults, ({ fault }) => families.find((family) => family.has(fault))).values()];
+  return [...Map.groupBy(singleFaults, ({ fault }) => families.find((family) => family.has(fault))).values()];
 }
 
 function gridOf(singleFaults: readonly SingleFault[]): FaultGrid {
   const faults = [...new Set(singleFaults.map(({ fault }) => fault))];
   const places = Array.from(
-    groupBy(singleFaults, ({ place }) => place),
+    Map.groupBy(singleFaults, ({ place }) => place),
     ([name, rows]) => ({
       name,
       cells: faults.map((fault) =>

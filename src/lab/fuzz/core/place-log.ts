@@ -5,7 +5,6 @@
  */
 
 import { utf8Text } from '../../../base/bytes.ts';
-import { groupBy } from '../../../base/group-by.ts';
 import {
   isFileOperation,
   nameOfMessage,
@@ -197,8 +196,8 @@ export class PlaceLog {
       const isOfRoutine = type === 'workload' && names.some((pod) => firstPods.has(pod));
       return placeOf(type, name, { members: type === 'node' ? nodes : names, nodes, isServer, isOfRoutine });
     };
-    const nodes = [...groupBy(pods, ([, pod]) => pod.nodes.join())];
-    const workloads = [...groupBy(pods, ([pod]) => workloadOf(pod))];
+    const nodes = [...Map.groupBy(pods, ([, pod]) => pod.nodes.join())];
+    const workloads = [...Map.groupBy(pods, ([pod]) => workloadOf(pod))];
     return [
       ...places,
       ...workloads.flatMap(([name, group]) => (name.includes('*') ? [groupOf('workload', name, group)] : [])),
@@ -215,7 +214,7 @@ export class PlaceLog {
   #firstPods(pods: readonly string[]): ReadonlySet<string> {
     const early = new Set(pods.filter((pod) => !this.#startsMs.has(pod)).map(workloadOf));
     const keyOf = (pod: string): string => (early.has(workloadOf(pod)) ? workloadOf(pod) : roleOf(workloadOf(pod)));
-    return new Set([...groupBy(pods, keyOf).values()].flatMap((group) => group.slice(0, 1)));
+    return new Set([...Map.groupBy(pods, keyOf).values()].flatMap((group) => group.slice(0, 1)));
   }
 
   #nodesOf(members: readonly string[]): readonly string[] {
@@ -288,7 +287,7 @@ export class PlaceLog {
 /** Returns for each pod with a generated name one that is the same for every seed, such as `pod/web-* #2`. */
 function stableNames(pods: readonly string[]): ReadonlyMap<string, string> {
   const generated = pods.filter((pod) => generatedSuffix.test(pod)).sort();
-  const groups = [...groupBy(generated, (pod) => pod.replace(generatedSuffix, '-*'))];
+  const groups = [...Map.groupBy(generated, (pod) => pod.replace(generatedSuffix, '-*'))];
   return new Map(
     groups.flatMap(([pattern, replicas]) =>
       replicas.map((pod, index) => [pod, replicas.length === 1 ? pattern : `${pattern} #${index + 1}`] as const),

@@ -4,7 +4,6 @@
  * row has: overlapping faults, and sequences of partitions.
  */
 
-import { groupBy } from '../../../base/group-by.ts';
 import type { Random } from '../../../base/random.ts';
 import { drawActorFaults, drawBridges, drawRounds } from './actor-faults.ts';
 import { duplicating } from './fault-columns.ts';
@@ -46,7 +45,7 @@ export function randomPlans(sources: RandomSources): readonly (() => RowFaultPla
   };
   const large = peers.filter(({ length }) => length > 2);
   const ofPods = singles.filter(({ place }) => place.type === 'pod');
-  const replicas = [...groupBy(ofPods, ({ place }) => roleOf(place.name)).values()]
+  const replicas = [...Map.groupBy(ofPods, ({ place }) => roleOf(place.name)).values()]
     .map((rows) => ({ rows, pods: [...new Set(rows.flatMap(({ place }) => place.members))] }))
     .filter(({ rows, pods }) => pods.length > 2 && rows[0]?.place.members.length === 1);
   return [
@@ -63,7 +62,7 @@ export function randomPlans(sources: RandomSources): readonly (() => RowFaultPla
 /** Combines two or three single faults, often at one place. */
 function combination({ singles, usualMs, random }: RandomSources): RowFaultPlan {
   const draw = (rows: readonly Row[]): Row => {
-    const byColumn = [...groupBy(rows, ({ column }) => column)];
+    const byColumn = [...Map.groupBy(rows, ({ column }) => column)];
     return random.pick(byColumn.flatMap(([{ weight = 1 }, own]) => Array<Row>(4 * weight).fill(random.pick(own))));
   };
   const brief = singles.filter(({ timeoutMs }) => timeoutMs === 0);

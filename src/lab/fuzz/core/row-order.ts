@@ -3,7 +3,6 @@
  * fault (its column) with one duration at one place, which is a kind of request or a member such as a pod.
  */
 
-import { groupBy } from '../../../base/group-by.ts';
 import type { Random } from '../../../base/random.ts';
 import { holding, routineFaults } from './fault-columns.ts';
 import { isSingle, type Row, runsOf } from './fault-table.ts';
@@ -56,7 +55,7 @@ function isNewRoutine(row: Row): boolean {
 /** Returns about how many runs would try the single faults that still have a try to come. */
 export function runsFor(rows: readonly Row[]): number {
   const left = rows.filter((row) => levelOf(row) === 0);
-  const shared = groupBy(left.filter(canShare), (row) => `${groupOf(row)} ${row.timeoutMs}`).values();
+  const shared = Map.groupBy(left.filter(canShare), (row) => `${groupOf(row)} ${row.timeoutMs}`).values();
   const alone = left.filter((row) => !canShare(row)).length;
   return [...shared].reduce((sum, { length }) => sum + Math.ceil(length / sharedMax), alone);
 }

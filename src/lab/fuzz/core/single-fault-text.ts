@@ -3,7 +3,6 @@
  * one kind of fault with one duration at one place, which is a kind of request or a member such as a pod.
  */
 
-import { groupBy } from '../../common/core/collections.ts';
 import { countText, shortened } from '../../reports/core/format.ts';
 import type { Covered, SingleFault } from './single-faults.ts';
 
@@ -83,10 +82,10 @@ function placesOf(rows: readonly SingleFault[]): readonly string[] {
 
 /** The durations of a fault share a group if they are listed for the same places. */
 function groupsOf(listed: readonly SingleFault[]): readonly Group[] {
-  const groups = [...groupBy(listed, ({ fault }) => fault)].flatMap(([fault, rows]) => {
+  const groups = [...Map.groupBy(listed, ({ fault }) => fault)].flatMap(([fault, rows]) => {
     const placesWith = (duration: string): string =>
       JSON.stringify(placesOf(rows.filter((row) => row.duration === duration)).toSorted());
-    return Array.from(groupBy(rows, ({ duration }) => placesWith(duration)).values(), (group): Group => {
+    return Array.from(Map.groupBy(rows, ({ duration }) => placesWith(duration)).values(), (group): Group => {
       const durations = [...new Set(group.map(({ duration }) => duration))].filter(Boolean).join(', ');
       const faults = durations === '' ? fault : `${fault} (${durations})`;
       return { faults, places: placesOf(group), count: group.length };

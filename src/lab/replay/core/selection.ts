@@ -5,7 +5,6 @@
  * explained in `causes/` instead.
  */
 
-import { groupBy } from '../../common/core/collections.ts';
 import type { Stuck } from '../../stress/core/verdict.ts';
 import { callsOf } from './causes/calls.ts';
 import { displayNameOf, isInner, isProgram, isSpawned, isStore } from './participants.ts';
@@ -206,7 +205,9 @@ function withoutDuplicates(messages: readonly RunMessage[], topic: Topic): reado
 /** Keeps the first and the last of equal tells between two actors. */
 function withoutGossip(messages: readonly RunMessage[]): readonly RunMessage[] {
   const tells = messages.filter(({ from, type }) => isSpawned(from) && type.startsWith('tell '));
-  const equal = groupBy(tells, ({ from, to, type, parts, fault }) => [from, to, type, parts[0]?.text, fault].join());
+  const equal = Map.groupBy(tells, ({ from, to, type, parts, fault }) =>
+    [from, to, type, parts[0]?.text, fault].join(),
+  );
   const repeated = new Set([...equal.values()].flatMap((same) => same.slice(1, -1)));
   return messages.filter((message) => !repeated.has(message));
 }

@@ -4,7 +4,6 @@
  */
 
 import { type Conflict, conflictRows } from '../../checks/core/linearizability/conflict.ts';
-import { groupBy } from '../../common/core/collections.ts';
 import { type OutcomeKind, resultOf } from '../../stress/core/meter.ts';
 import { excerptOf } from '../../stress/core/source-line.ts';
 import { faultTexts, type StressVerdict, slowText, type WorkloadFigures } from '../../stress/core/verdict.ts';
@@ -86,7 +85,7 @@ function failuresText({ outcomes }: WorkloadFigures): string {
 /** Returns one row for each check, with its exemptions. Those that need attention come first. */
 function checkRows({ findings, notApplied }: StressVerdict): readonly CheckRow[] {
   const keyOf = ({ about, claim }: Pick<CheckRow, 'about' | 'claim'>): string => `${about}: ${claim}`;
-  const exemptions = groupBy(notApplied, keyOf);
+  const exemptions = Map.groupBy(notApplied, keyOf);
   const evaluated = findings.map(({ about, claim, outcome, details, seen }): CheckRow => {
     const shown = details
       .slice(0, detailsShown)

@@ -3,7 +3,6 @@
  * with the history of the store, and no write may follow one of a later holder. The fence (fencing token) of a holder
  * is the create revision of its lock key.
  */
-import { groupBy } from '../../common/core/collections.ts';
 
 export type WriteOutcome =
   | { readonly type: 'applied'; readonly revision: number }
@@ -20,7 +19,7 @@ export interface AppliedWrite {
 
 /** Returns the writes that were applied twice, or not as their outcome says. `outcomes` has the name of each write. */
 export function checkOutcomes(outcomes: ReadonlyMap<string, WriteOutcome>, history: readonly AppliedWrite[]): string[] {
-  const byName = groupBy(history, (write) => partsOf(write).name);
+  const byName = Map.groupBy(history, (write) => partsOf(write).name);
   return [...outcomes].flatMap(([name, outcome]) => {
     const revisions = (byName.get(name) ?? []).map(({ revision }) => revision);
     const actual = revisions.length === 0 ? 'never applied' : `applied at revision ${revisions.join(' and ')}`;
@@ -33,7 +32,7 @@ export function checkOutcomes(outcomes: ReadonlyMap<string, WriteOutcome>, histo
 
 /** Returns the writes that follow one of a later holder. This includes writes whose holder got no reply. */
 export function checkFenceOrder(history: readonly AppliedWrite[]): string[] {
-  return [...groupBy(history, ({ key }) => key).values()].flatMap((writes) =>
+  return [...Map.groupBy(history, ({ key }) => key).values()].flatMap((writes) =>
     writes.flatMap((next, index) => {
       const last = writes[index - 1];
       if (last === undefined || partsOf(last).fence <= partsOf(next).fence) return [];

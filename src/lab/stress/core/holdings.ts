@@ -3,7 +3,6 @@
  * accepted write proves that its sender held the lock from the moment when it got the lock to the call of that write.
  * The time after the last write proves nothing, because a lease can end without notice.
  */
-import { groupBy } from '../../common/core/collections.ts';
 
 /** The time during which one client held a lock. */
 export interface Holding {
@@ -24,7 +23,7 @@ export interface Holding {
 export function checkHoldings(holdings: readonly Holding[]): string[] {
   // A holder without writes proves nothing: the reply may have arrived after the end of the lease.
   const proved = holdings.filter(({ lastRevision }) => lastRevision > 0);
-  return [...groupBy(proved, ({ lock }) => lock).values()].flatMap((ofLock) => [
+  return [...Map.groupBy(proved, ({ lock }) => lock).values()].flatMap((ofLock) => [
     ...overlaps(ofLock, 'fromMs', 'fromMs', 'untilMs').map(
       ([last, next]) =>
         `${next.holder} acquired ${next.lock} at ${next.fromMs.toFixed(1)} ms, but ${last.holder} held it until at least ${last.untilMs.toFixed(1)} ms`,

@@ -7,7 +7,6 @@ import { type FaultReport, faultProblem, type InjectedFault } from '../../../clu
 import type { ServerVersions } from '../../../kubernetes/ports/server-catalog.ts';
 import { type Conflict, conflictLines } from '../../checks/core/linearizability/conflict.ts';
 import type { HistoryRecord } from '../../checks/core/linearizability/history.ts';
-import { groupBy } from '../../common/core/collections.ts';
 import { countText, profileNote, secondsText } from '../../reports/core/format.ts';
 import { outcomeOf } from '../../reports/core/outcome.ts';
 import type { TextReport } from '../../reports/core/report.ts';
@@ -177,7 +176,7 @@ function textOf(run: Run, outcome: StressVerdict['outcome']): string {
 /** Lists the cases that a check with a finding has left out. */
 function exemptionLines(exemptions: readonly NotApplied[]): readonly string[] {
   return Array.from(
-    groupBy(exemptions, ({ reason }) => reason),
+    Map.groupBy(exemptions, ({ reason }) => reason),
     ([reason, same]) => `            ${countText(casesOf(same), 'case')} exempted: ${reason}`,
   );
 }
@@ -191,7 +190,7 @@ function skippedLines({ findings, notApplied: all }: Run): readonly string[] {
   const skipped = all.filter(
     ({ about, claim }) => !findings.some((each) => each.about === about && each.claim === claim),
   );
-  return [...groupBy(skipped, ({ about, reason }) => `${about}\n${reason}`).values()].flatMap((group) => {
+  return [...Map.groupBy(skipped, ({ about, reason }) => `${about}\n${reason}`).values()].flatMap((group) => {
     const [first] = group as [NotApplied];
     const count = casesOf(group);
     const claims = group.slice(0, claimsShown).map(({ claim }) => claim);

@@ -15,7 +15,7 @@ import { emulatedVersions } from '../../../kubernetes/kinds/features/features.ts
 import type { Node } from '../../../kubernetes/kinds/node/strategy.ts';
 import { type Exemption, overlapping, unknownFaults } from '../../checks/core/exemptions.ts';
 import type { KeyChange } from '../../checks/invariants/feed.ts';
-import { addTo, groupBy } from '../../common/core/collections.ts';
+import { addTo } from '../../common/core/collections.ts';
 import { SpecRun } from '../conformance/spec-run.ts';
 import { specs } from '../conformance/specs.ts';
 import { maxWaitMs, Workload } from '../workload.ts';
@@ -83,7 +83,7 @@ export class Conformance extends Workload {
     if (this.#mistakes.length > 0) throw this.#mistakes[0];
     // The general checks name the cause if the whole cluster is stuck.
     const isStuck = awaited() !== null && !(await this.hasConverged());
-    const runsOf = groupBy(this.#runs, ({ guarantee }) => guarantee);
+    const runsOf = Map.groupBy(this.#runs, ({ guarantee }) => guarantee);
     for (const guarantee of Object.keys(specs)) this.#judgeSpec(guarantee, runsOf.get(guarantee) ?? [], isStuck);
   }
 

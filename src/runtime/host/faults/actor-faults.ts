@@ -2,7 +2,6 @@
  * Faults of single actors. They belong to paths, so they also apply to actors that start later. A pause or a slowdown
  * also applies to the descendants of its actor, on any thread.
  */
-import { groupBy } from '../../../base/group-by.ts';
 import { parentOf } from '../../actor/address.ts';
 import { type DutyCycle, restMs, slowestOf } from './slow-processor.ts';
 
@@ -61,7 +60,7 @@ export class ActorFaultRules {
   }
 
   #rulesAt(path: string): readonly ActorFaultRule[] {
-    this.#byPath ??= groupBy(this.#rules, (rule) => rule.path);
+    this.#byPath ??= Map.groupBy(this.#rules, (rule) => rule.path);
     return this.#byPath.get(path) ?? [];
   }
 }

@@ -2,7 +2,6 @@
  * Finds the fault rules that can apply to a message, without reading all of them. A partition has a rule for each pair
  * of separated members, so a large cluster has tens of thousands.
  */
-import { groupBy } from '../../../base/group-by.ts';
 import { memberOf } from '../../actor/address.ts';
 
 type Homes = Readonly<Record<string, string>>;
@@ -46,9 +45,9 @@ export class RuleIndex<Rule extends RuleEnds> {
 
 function lookupOf(rules: readonly RuleEnds[]): Lookup {
   const memberAt = (end: 'from' | 'to') => (position: number) => memberOf(rules[position]?.[end] ?? '');
-  const bySender = [...groupBy(rules.keys(), memberAt('from'))];
+  const bySender = [...Map.groupBy(rules.keys(), memberAt('from'))];
   return {
-    positions: new Map(bySender.map(([sender, all]) => [sender, groupBy(all, memberAt('to'))])),
+    positions: new Map(bySender.map(([sender, all]) => [sender, Map.groupBy(all, memberAt('to'))])),
     homes: [...new Set(rules.map(({ homes }) => homes))].filter((homes) => homes !== undefined),
   };
 }

@@ -31,8 +31,7 @@ const strangerWarning =
 export async function runInLockstep(call: ToolCall, program: Program): Promise<number> {
   const { simulation, output } = call;
   const { stopSignal, tracedLog, onRemark, screen, upgrade, hidesClients } = program;
-  let end: (outcome: Outcome) => void = () => {};
-  const ended = new Promise<Outcome>((resolve) => (end = resolve));
+  const { promise: ended, resolve: end } = Promise.withResolvers<Outcome>();
   const alarm = new Alarm(() => process.tick());
   const clientOf = (pid: number): SocketAddress | undefined =>
     process.handles.of(pid).flatMap((each) => (each instanceof RelayedSocket && each.remote) || [])[0];

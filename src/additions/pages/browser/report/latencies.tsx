@@ -4,7 +4,6 @@
  */
 import { axisX, axisY, dot, gridY, line, type Markish, type PlotOptions, rect, ruleY } from '@observablehq/plot';
 import type { VNode } from 'preact';
-import { groupBy } from '../../../../base/group-by.ts';
 import { countText } from '../../../../lab/reports/core/format.ts';
 import type { LatencyChart, LatencyCharts } from '../../../../lab/reports/core/report-page.ts';
 import { Chart, Key } from './chart.tsx';
@@ -92,7 +91,7 @@ function failurePlot(design: LatencyChart, { seconds }: LatencyCharts, width: nu
   const marksOf = (isIndeterminate: boolean, word: string): readonly { x: number; title: string }[] => {
     const own = design.failures.filter((each) => each.isIndeterminate === isIndeterminate);
     return Array.from(
-      groupBy(own, ({ at }) => Math.floor(at / step)),
+      Map.groupBy(own, ({ at }) => Math.floor(at / step)),
       ([place, group]) => {
         const count = group.reduce((sum, each) => sum + each.count, 0);
         return { x: (place + 0.5) * step, title: `${countText(count, word)} in ${countText(design.runs, 'run')}` };

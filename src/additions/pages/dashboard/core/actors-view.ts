@@ -1,6 +1,5 @@
 /** Filters and shortens the tree of a cluster's actors to the number of rows that the dashboard can show. */
 
-import { groupBy } from '../../../../base/group-by.ts';
 import type { ActorInfo } from '../../../../cluster/reports/core/actor-tree.ts';
 import { memberOf } from '../../../../runtime/actor/address.ts';
 import { actorRowsMax } from './limits.ts';
@@ -21,7 +20,7 @@ export function actorsView(roots: readonly ActorInfo[], find: string): ActorsVie
       const children = first(actor.children);
       return fits ? [{ ...actor, children }] : [];
     });
-  const members = groupBy(first(matching(roots)), ({ path }) => memberOf(path));
+  const members = Map.groupBy(first(matching(roots)), ({ path }) => memberOf(path));
   return {
     members: Array.from(members, ([name, actors]) => ({ name, actors })),
     omitted: Math.max(0, count - actorRowsMax),

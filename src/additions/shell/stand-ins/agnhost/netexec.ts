@@ -47,8 +47,7 @@ export const netexec = command({
   async run(call, values, log) {
     if (values['sctp-port'] !== -1)
       throw new Error('there is no SCTP under the runtime "worker": leave out --sctp-port');
-    let exit = (_code: number): void => {};
-    const exited = new Promise<number>((resolve) => (exit = resolve));
+    const { promise: exited, resolve: exit } = Promise.withResolvers<number>();
     const server: Server = { call, log, isReady: false, isEnding: false, exit };
     const certificate = values['tls-cert-file'];
     const identity =

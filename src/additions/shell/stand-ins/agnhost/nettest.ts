@@ -47,8 +47,8 @@ export const nettest = command({
       StillContactingPeers: true,
     };
     const isEnough = (seen: Readonly<Record<string, number>>): boolean => Object.keys(seen).length >= peers;
-    let quit = (): void => {};
-    const ended = new Promise<number>((resolve) => (quit = () => resolve(0)));
+    const { promise: ended, resolve } = Promise.withResolvers<number>();
+    const quit = (): void => resolve(0);
     const handler = route({
       '/quit': () => quit(),
       '/read': (_request, _url, response) => respond(response, 200, JSON.stringify(state, null, '\t')),

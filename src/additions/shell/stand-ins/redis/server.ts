@@ -19,8 +19,8 @@ export const redisServer: AsyncTool = async (call) => {
   const settings = await settingsOf(call);
   const port = Number(settings.get('port'));
   const log = new Log({ stderr: call.stdout });
-  let end = (): void => {};
-  const ended = new Promise<number>((resolve) => (end = () => resolve(0)));
+  const { promise: ended, resolve } = Promise.withResolvers<number>();
+  const end = (): void => resolve(0);
   const sockets = new Set<Socket>();
   const shared: Shared = {
     databases: Array.from({ length: Number(settings.get('databases')) }, () => new Database()),

@@ -6,7 +6,6 @@
  *
  * A list does not wait for a client without credit, and its total wait is bounded (`framesPerWait` in watcher.ts).
  */
-import { groupBy } from '../../../../base/group-by.ts';
 import { listEnd, type Watcher } from './watcher.ts';
 
 /** No key is smaller. */
@@ -18,7 +17,7 @@ export function listStops(watchers: Iterable<Watcher>): ReadonlyMap<Watcher, str
   if (lists.some(({ plan }) => plan.isOfScheduler))
     return new Map(lists.filter(({ plan }) => !plan.isOfScheduler).map((list) => [list, beginning]));
   const stops = new Map<Watcher, string>();
-  for (const alike of groupBy(lists, subjectOf).values()) {
+  for (const alike of Map.groupBy(lists, subjectOf).values()) {
     const [last = listEnd, next = listEnd] = [...new Set(alike.map(({ listedKey }) => listedKey))].sort();
     for (const list of alike) stops.set(list, list.listedKey === last ? next : last);
   }

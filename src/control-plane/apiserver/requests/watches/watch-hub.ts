@@ -9,7 +9,6 @@
  */
 
 import { assert, must } from '../../../../base/assert.ts';
-import { groupBy } from '../../../../base/group-by.ts';
 import { StatusError } from '../../../../kubernetes/api/status.ts';
 import type { WatchEventType } from '../../../../kubernetes/http/watch-frame.ts';
 import type { Effect } from '../../../../runtime/actor/effect.ts';
@@ -139,7 +138,8 @@ export class WatchHub {
     for (let index = 0; flushed.length > 0; index += 1) {
       flushed = flushed.filter(({ length }) => length > index);
       const round = flushed.map((sent) => sent[index] as Effect);
-      const equals = stops.size === 0 ? [round] : groupBy(round, (sent) => sent.type === 'emit' && sent.body).values();
+      const equals =
+        stops.size === 0 ? [round] : Map.groupBy(round, (sent) => sent.type === 'emit' && sent.body).values();
       for (const equal of equals) for (const sent of equal) effects.push(sent);
     }
     return effects;

@@ -5,7 +5,7 @@
  * A party is the client or actor that makes a call. A part is what a message says about one key, object or lease.
  */
 
-import { addTo, groupBy } from '../../../common/core/collections.ts';
+import { addTo } from '../../../common/core/collections.ts';
 import { checking, lockOrElectionOf } from '../lock-keys.ts';
 import { isInner, isSpawned, isStore, isUser, programPath } from '../participants.ts';
 import { type Part, type RunMessage, type RunRecord, withUnsent } from '../run-message.ts';
@@ -85,7 +85,7 @@ export function callsOf(record: RunRecord, end: number): Calls {
     for (const id of new Set(isCoordination(call) ? [] : idsIn(call.words))) addTo(ofId, id, call);
     for (const key of new Set(call.writes.map(({ name }) => name))) addTo(ofKey, key, call);
   }
-  return { all, ofParty, ofKey, ofId, ofSeries: groupBy(all, ({ series }) => series) };
+  return { all, ofParty, ofKey, ofId, ofSeries: Map.groupBy(all, ({ series }) => series) };
 }
 
 function isCall(message: RunMessage, messages: readonly RunMessage[]): boolean {

@@ -4,7 +4,6 @@
  * reply, and its party is the client or actor that made it.
  */
 
-import { groupBy } from '../../../common/core/collections.ts';
 import { hasName, lastSegment } from '../../../stress/core/names.ts';
 import { covers, type Part } from '../run-message.ts';
 import { type Call, callsWithId, canChange, endOf, isSubscription, revisionOf } from './calls.ts';
@@ -124,7 +123,7 @@ function watchers(call: Call, graph: Graph): readonly Link[] {
   // The reply of an API server to a deletion has no revision.
   const isShown = (part: Part): boolean =>
     part.type === 'event' && part.name === write.name && (call.revision === 0 || part.revision === call.revision);
-  return [...groupBy(watches, ({ party }) => party)].flatMap(([party, own]) => {
+  return [...Map.groupBy(watches, ({ party }) => party)].flatMap(([party, own]) => {
     const work = workOf(party, graph);
     const event = work.find(({ number, reads }) => number > call.number && reads.some(isShown));
     if (event !== undefined) return ranked([event], graph.suspicions.has(event) ? 0.4 : 1.5, graph, true);

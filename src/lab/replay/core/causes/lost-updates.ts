@@ -4,7 +4,6 @@
  * requests are about, so no name leads to its cause. An exchange is a request with its reply.
  */
 import { isServerRead } from '../../../../kubernetes/ports/server-catalog.ts';
-import { groupBy } from '../../../common/core/collections.ts';
 import type { RunMessage } from '../run-message.ts';
 import { type Exchange, isAbout, valuesOf } from './interrupted-calls.ts';
 import { isSame, type SessionContext, type Sessions } from './sessions.ts';
@@ -35,7 +34,7 @@ export function lostUpdateIn(
   { terms, needsTerm }: { readonly terms: readonly string[]; readonly needsTerm: boolean },
 ): SessionContext {
   const requests = all.filter(([request]) => request.traffic === 'request' && targetOf(request) !== undefined);
-  const [race] = [...groupBy(requests, ([request]) => targetOf(request)).values()]
+  const [race] = [...Map.groupBy(requests, ([request]) => targetOf(request)).values()]
     .flatMap((same) => racesAmong(updatesAmong(same, sessions)))
     .map(([first, second]) => {
       const exchanges = [first, second].flatMap(({ read, write, commit }) => [read, write, commit]);
@@ -57,7 +56,7 @@ function targetOf({ type, requestName = type }: RunMessage): string | undefined 
 /** Returns the updates that have taken effect, in the order in which they did. */
 function updatesAmong(ofTarget: readonly Exchange[], sessions: Sessions): readonly Update[] {
   const updates: Update[] = [];
-  for (const own of groupBy(ofTarget, ([{ from }]) => from).values()) {
+  for (const own of Map.groupBy(ofTarget, ([{ from }]) => from).values()) {
     let open: readonly Exchange[] = [];
     for (const exchange of own) {
       if (isRead(exchange[0].requestName ?? exchange[0].type)) {
@@ -95,7 +94,7 @@ function hasEffect([{ traffic }, reply]: Exchange): boolean {
 
 /** Returns the pairs of updates with equal reads of which the second had read before the first took effect. */
 function racesAmong(updates: readonly Update[]): readonly (readonly [Update, Update])[] {
-  const alike = groupBy(updates, ({ read }) =>
+  const alike = Map.groupBy(updates, ({ read }) =>
     JSON.stringify(read.map((each) => [each?.type, each?.parts[0]?.whole ?? each?.parts[0]?.text])),
   );
   return [...alike.values()].flatMap((same) =>

@@ -3,7 +3,6 @@
  * chance, as a count or an amount, so it is matched only as a whole value, and the word before it decides between its
  * uses. An exchange is a request with its reply, or a single message.
  */
-import { groupBy } from '../../../common/core/collections.ts';
 import type { RunViolation } from '../../../engine/core/violation.ts';
 import type { RunMessage } from '../run-message.ts';
 import type { Exchange } from './interrupted-calls.ts';
@@ -81,7 +80,7 @@ function nounsIn(text: string): readonly string[] {
 function bounded(uses: readonly Exchange[], count: number): readonly Exchange[] {
   const writes = uses.filter(isWrite);
   const kept = writes.filter((_, index) => index < count / 2 || index >= writes.length - count / 2);
-  const reads = groupBy(
+  const reads = Map.groupBy(
     uses.filter((each) => !isWrite(each)),
     ([request, reply]) => `${request.type} ${reply?.parts[0]?.text}`,
   );

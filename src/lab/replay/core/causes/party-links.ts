@@ -4,7 +4,6 @@
  * means a more likely cause. A call is a request with its reply.
  */
 
-import { groupBy } from '../../../common/core/collections.ts';
 import { isProgram, isSpawned } from '../participants.ts';
 import { type Call, canChange } from './calls.ts';
 import { type Graph, isAlike, type Link, ranked, reactionMax, workOf } from './graph.ts';
@@ -109,7 +108,7 @@ function turningPoints({ number, message: { to }, reply }: Call, graph: Graph): 
   const made = workOf(to, graph).filter(
     (call) => call.party === to && call.number > number && call.number < (reply?.number ?? 0),
   );
-  const repeated = groupBy(
+  const repeated = Map.groupBy(
     made.filter(({ message }) => isSpawned(message.to)),
     ({ message, words }) => [message.to, message.type, words].join(),
   );
@@ -128,7 +127,7 @@ function protocolSteps(call: Call, graph: Graph): readonly Link[] {
   const heard = (graph.ofParty.get(actor) ?? [])
     .filter((other) => other.party !== actor && isPeerTell(other) && arrivalMs(other) < call.message.atMs)
     .toSorted((one, other) => arrivalMs(other) - arrivalMs(one));
-  const lastOfTypes = [...groupBy(heard, ({ message }) => message.type).values()]
+  const lastOfTypes = [...Map.groupBy(heard, ({ message }) => message.type).values()]
     .toSorted((one, other) => one.length - other.length)
     .flatMap((alike) => alike.find((other) => !graph.streaks.has(other)) ?? []);
   const steps = lastOfTypes

@@ -3,7 +3,6 @@
  * all of their results, so the trace of a failure shows a whole round, with equal results folded into one line.
  */
 
-import { groupBy } from '../../../common/core/collections.ts';
 import { isSpawned } from '../participants.ts';
 import type { Remark } from '../remarks/remark.ts';
 import { type Call, endOf } from './calls.ts';
@@ -25,14 +24,14 @@ export function roundsOf(all: readonly Call[]): Rounds {
   const asks = all.filter(
     ({ message: { from, to, type } }) => isSpawned(from) && isSpawned(to) && type.startsWith('ask '),
   );
-  const groups = groupBy(asks, ({ message: { from, type, atMs, parts } }) =>
+  const groups = Map.groupBy(asks, ({ message: { from, type, atMs, parts } }) =>
     [from, type, atMs, parts[0]?.whole].join(),
   );
   const rounds = new Map<Call, Round>();
   for (const calls of groups.values()) {
     if (calls.length < 2 || new Set(calls.map(({ message }) => message.to)).size < calls.length) continue;
     const firstMs = Math.min(...calls.map(({ reply }) => reply?.atMs ?? Infinity));
-    for (const alike of groupBy(calls, (call) => resultOf(call, firstMs)).values())
+    for (const alike of Map.groupBy(calls, (call) => resultOf(call, firstMs)).values())
       for (const call of alike) rounds.set(call, { calls, alike });
   }
   return rounds;
@@ -57,10 +56,10 @@ export function roundText(call: Call, rounds: Rounds): string {
 
 /** Counts the replies of each round in a trace whose peers disagree, below the last one that is shown. */
 export function talliesOf(slice: readonly Call[], rounds: Rounds): readonly Remark[] {
-  return [...groupBy(slice, (call) => rounds.get(call)?.calls)].flatMap(([calls = [], shown]) => {
+  return [...Map.groupBy(slice, (call) => rounds.get(call)?.calls)].flatMap(([calls = [], shown]) => {
     const voteOf = ({ outcome, reply }: Call): string =>
       outcome === 'done' && reply !== undefined ? `replied ${reply.parts[0]?.text ?? ''}`.trim() : 'without a result';
-    const votes = [...groupBy(calls, voteOf)];
+    const votes = [...Map.groupBy(calls, voteOf)];
     const isVote = calls.length > 2 && calls.every(({ reply }) => (reply?.parts[0]?.text.length ?? 0) <= voteMax);
     if (!isVote || votes.length < 2) return [];
     const counts = votes.map(([vote, { length }]) => `${length} ${vote}`).join(', ');

@@ -8,7 +8,6 @@
  */
 
 import { withoutNumbers } from '../../../../cluster/faults/core/requests.ts';
-import { groupBy } from '../../../common/core/collections.ts';
 import type { RunViolation } from '../../../engine/core/violation.ts';
 import { countText } from '../../../reports/core/format.ts';
 import { hasName, isNumber } from '../../../stress/core/names.ts';
@@ -84,7 +83,7 @@ export function explainService(record: RunRecord, violation: RunViolation, end: 
     return message.answers !== undefined ? [] : [reply === undefined ? [message] : [message, reply]];
   });
   const firstFault = beforeFirstFault(record, traffic);
-  const series = [...groupBy(all, seriesOf).values()];
+  const series = [...Map.groupBy(all, seriesOf).values()];
   const { named, term, terms, central, focus = end, name } = subjectOf(all, violation);
   const nearest = (some: readonly Exchange[], count: number): readonly Exchange[] =>
     some.toSorted(([one], [other]) => Math.abs(one.number - focus) - Math.abs(other.number - focus)).slice(0, count);
@@ -201,7 +200,7 @@ function failedProbesIn(series: readonly (readonly Exchange[])[], firstFault: nu
 /** Returns one of each kind of line that pods have logged since the first fault, because replicas say the same. */
 function newLogLinesIn(logs: readonly Exchange[], firstFault: number): readonly Exchange[] {
   const later = logs.filter(([{ number }]) => number > firstFault);
-  return [...groupBy(later, ([{ parts }]) => withoutNumbers(parts[0]?.text ?? '')).values()].flatMap((same) =>
+  return [...Map.groupBy(later, ([{ parts }]) => withoutNumbers(parts[0]?.text ?? '')).values()].flatMap((same) =>
     same.slice(0, 1),
   );
 }
@@ -315,7 +314,7 @@ function lostChanges({ number, from, parts }: RunMessage, all: readonly Exchange
 function namedIn(all: readonly Exchange[], violation: RunViolation): Named {
   const about = (term: string): readonly Exchange[] => {
     const found = all.filter((exchange) => isAbout(exchange, term));
-    const repeated = groupBy(found, (exchange) => `${seriesOf(exchange)} ${exchange[0].parts[0]?.content}`);
+    const repeated = Map.groupBy(found, (exchange) => `${seriesOf(exchange)} ${exchange[0].parts[0]?.content}`);
     return [...repeated.values()].flatMap((same) => same.slice(0, isRead(same[0]?.[0].type ?? '') ? 1 : 2));
   };
   // A plain word, such as `alice`, is a name if a request has it as a value.

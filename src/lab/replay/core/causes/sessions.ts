@@ -4,7 +4,6 @@
  * its table. `service-trace.ts` uses this. An exchange is a request with its reply, or a single message.
  */
 import type { Connection } from '../../../../runtime/host/traffic.ts';
-import { groupBy } from '../../../common/core/collections.ts';
 import { seconds } from '../lines.ts';
 import { displayNameOf, isProgram } from '../participants.ts';
 import type { RunMessage } from '../run-message.ts';
@@ -41,7 +40,7 @@ export class Sessions {
     this.#waits = all.filter(([{ blockers }]) => blockers !== undefined);
     for (const end of own.filter(([{ traffic }]) => traffic === 'connection').toReversed())
       this.#ends.set(keyOf(end[0].connection), end);
-    for (const [key, statements] of groupBy(this.#statements, ([{ connection }]) => keyOf(connection))) {
+    for (const [key, statements] of Map.groupBy(this.#statements, ([{ connection }]) => keyOf(connection))) {
       let open: Exchange[] | undefined;
       for (const statement of statements) {
         if (begins.test(statement[0].type)) open ??= [];
@@ -75,7 +74,7 @@ export class Sessions {
   /** Returns the subscriptions of pods that have ended with their connections for good, each with a remark. */
   lostSubscriptions(): readonly { readonly exchanges: readonly Exchange[]; readonly remark: string }[] {
     const all = this.#statements.filter(([{ type, from }]) => subscribes.test(type) && !isProgram(from));
-    return [...groupBy(all, ([{ from, type }]) => `${from} ${type}`).values()].flatMap((same) => {
+    return [...Map.groupBy(all, ([{ from, type }]) => `${from} ${type}`).values()].flatMap((same) => {
       const last = same.at(-1) as Exchange;
       const [{ from, type, connection }] = last;
       const end = this.#ends.get(keyOf(connection));

@@ -4,7 +4,7 @@
  * a call.
  */
 
-import { countUpTo, groupBy } from '../../../common/core/collections.ts';
+import { countUpTo } from '../../../common/core/collections.ts';
 import { isProgram } from '../participants.ts';
 import type { RunEvent } from '../run-message.ts';
 import {
@@ -62,13 +62,13 @@ export function suspicionsOf(calls: Calls, events: readonly RunEvent[]): Readonl
 /** Returns the watches that a party has reopened, unless it reopens them so often that this is its normal behaviour. */
 function reopenedWatches(all: readonly Call[]): readonly Call[] {
   const watches = all.filter(({ message }) => isSubscription(message));
-  const alike = groupBy(watches, ({ party, message }) => `${party} ${message.type} ${message.parts[0]?.name}`);
+  const alike = Map.groupBy(watches, ({ party, message }) => `${party} ${message.type} ${message.parts[0]?.name}`);
   return [...alike.values()].flatMap((same) => (same.length > 2 * knowledgeMax ? [] : same.slice(1)));
 }
 
 function slowCalls(all: readonly Call[]): readonly Call[] {
   const durationMs = ({ message, reply = message }: Call): number => reply.atMs + (reply.lateMs ?? 0) - message.atMs;
-  return [...groupBy(all, ({ message }) => message.type).values()].flatMap((alike) => {
+  return [...Map.groupBy(all, ({ message }) => message.type).values()].flatMap((alike) => {
     const usualMs = alike.map(durationMs).toSorted((one, other) => one - other)[(alike.length - 1) >> 1] ?? 0;
     return alike.filter((call) => durationMs(call) > Math.max(slowMs, usualMs * slowFactor));
   });
@@ -100,13 +100,13 @@ export function interruptionsOf(party: string, events: readonly RunEvent[]): rea
 
 /** Returns the acquisitions of what a party has lost later, each with the next acquisition. */
 function lostHolds({ all }: Calls, events: readonly RunEvent[]): readonly (readonly [Call, Call | undefined])[] {
-  const losses = groupBy(
+  const losses = Map.groupBy(
     events.filter(({ text }) => text.startsWith('loses ') && interruption.test(text)),
     ({ about }) => about,
   );
   const lossesUpTo = (party: string, number: number): number =>
     countUpTo(losses.get(party) ?? [], number, ({ after }) => after);
-  return [...groupBy(all.filter(acquires), ({ hold }) => hold).values()].flatMap((acquisitions) =>
+  return [...Map.groupBy(all.filter(acquires), ({ hold }) => hold).values()].flatMap((acquisitions) =>
     acquisitions.flatMap((call, index) => {
       const next = acquisitions[index + 1];
       // A Lease object has no expiry that messages could show. It only gets another holder.

@@ -3,7 +3,6 @@
  * tells such as heartbeats that the trace folds into one line, and tells that arrived out of order.
  */
 
-import { groupBy } from '../../../common/core/collections.ts';
 import { hasName } from '../../../stress/core/names.ts';
 import { seconds } from '../lines.ts';
 import { isSpawned } from '../participants.ts';
@@ -32,7 +31,7 @@ export function arrivalMs({ message }: Call): number {
 /** Tells are only folded if they have the same fate, and the same ones of the `terms` of the violation. */
 export function streaksOf(all: readonly Call[], terms: readonly string[]): Streaks {
   const kindOf = ({ outcome, words }: Call): string => [outcome, ...terms.map((term) => hasName(words, term))].join();
-  const links = groupBy(all.filter(isPeerTell), ({ message: { from, to, type, line } }) =>
+  const links = Map.groupBy(all.filter(isPeerTell), ({ message: { from, to, type, line } }) =>
     [from, to, type, line].join(),
   );
   const streaks: Call[][] = [];
@@ -71,7 +70,7 @@ export function streakText(streak: readonly Call[]): string {
 export function overtakenTells(all: readonly Call[]): ReadonlyMap<Call, Call> {
   const delivered = all.filter((call) => isPeerTell(call) && call.outcome === 'done');
   const overtaken = new Map<Call, Call>();
-  for (const tells of groupBy(delivered, ({ message: { from, to } }) => `${from} ${to}`).values()) {
+  for (const tells of Map.groupBy(delivered, ({ message: { from, to } }) => `${from} ${to}`).values()) {
     let underway: readonly Call[] = [];
     for (const call of tells) {
       for (const earlier of underway) {

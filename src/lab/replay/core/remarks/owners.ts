@@ -3,7 +3,6 @@
  * finding is a remark: a line that the trace of a failure prints below the message concerned.
  */
 
-import { groupBy } from '../../../common/core/collections.ts';
 import { durationText } from '../../../reports/core/format.ts';
 import { displayNameOf, isCollector, isStore } from '../participants.ts';
 import { shortUid } from '../run-message.ts';
@@ -30,7 +29,7 @@ export function keptObjects(evidence: Evidence): readonly Remark[] {
   if (owned.length === 0) return [];
   const all = { messages: evidence.messages };
   const changes = [...sentParts(all, 'written'), ...sentParts(all, 'event')];
-  const index = { ofUid: groupBy(changes, ({ uids }) => uids?.own), ofName: byName(changes) };
+  const index = { ofUid: Map.groupBy(changes, ({ uids }) => uids?.own), ofName: byName(changes) };
   const stableMs = stableTimeBefore(evidence.events);
   const deletions = byName(sentParts(all, 'write').filter(({ isDeletion }) => isDeletion));
   const lastReads = [...byName(owned).values()].flatMap((reads) => reads.slice(-1));

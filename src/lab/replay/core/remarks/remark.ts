@@ -5,7 +5,7 @@
  * can explain what it has done.
  */
 
-import { countUpTo, groupBy } from '../../../common/core/collections.ts';
+import { countUpTo } from '../../../common/core/collections.ts';
 import type { Part, RunEvent, RunMessage } from '../run-message.ts';
 
 export interface Remark {
@@ -41,7 +41,7 @@ export function sentParts<Type extends Part['type']>(
 }
 
 export function byName<Named extends { readonly name: string }>(all: readonly Named[]): Map<string, Named[]> {
-  return groupBy(all, ({ name }) => name);
+  return Map.groupBy(all, ({ name }) => name);
 }
 
 /** Counts the parts whose messages were sent before the message `number`. */

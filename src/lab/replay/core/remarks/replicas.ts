@@ -3,7 +3,6 @@
  * in one term. Each finding is a remark: a line that the trace of a failure prints below the message concerned.
  */
 
-import { groupBy } from '../../../common/core/collections.ts';
 import { displayNameOf } from '../participants.ts';
 import type { RunMessage } from '../run-message.ts';
 import { countBefore, type Evidence, messagesDuringRequest, type Remark, type SentPart, sentParts } from './remark.ts';
@@ -17,9 +16,9 @@ const ofLeader: ReadonlySet<string> = new Set(['append', 'commit', 'heartbeat', 
  */
 export function unconfirmedWrites(evidence: Evidence): readonly Remark[] {
   const { messages } = evidence;
-  const confirmations = groupBy(sentParts({ messages }, 'confirmation'), ({ message }) => message.to);
+  const confirmations = Map.groupBy(sentParts({ messages }, 'confirmation'), ({ message }) => message.to);
   // The only voter of a cluster needs no vote, and no confirmation of its learners.
-  const elected = groupBy(sentParts({ messages }, 'vote'), ({ message }) => message.to);
+  const elected = Map.groupBy(sentParts({ messages }, 'vote'), ({ message }) => message.to);
   const removal = messages.find(({ type }) => type === 'memberRemove')?.number ?? Infinity;
   const found = sentParts(evidence, 'written').flatMap(({ name, message }) => {
     const { number, from } = message;
@@ -57,7 +56,7 @@ function hasOtherLeader(messages: readonly RunMessage[], leader: string): boolea
 /** Finds masters that vote for two candidates in one term. A candidate votes for itself. */
 export function secondVotes({ messages }: Evidence): readonly Remark[] {
   const votes = sentParts({ messages }, 'vote');
-  const terms = groupBy([...sentParts({ messages }, 'candidacy'), ...votes], ({ term }) => term);
+  const terms = Map.groupBy([...sentParts({ messages }, 'candidacy'), ...votes], ({ term }) => term);
   const chosen = ({ type, message }: SentPart<'candidacy' | 'vote'>): string =>
     type === 'vote' ? message.to : message.from;
   return votes.flatMap(({ term, message: { number, from, to } }) => {

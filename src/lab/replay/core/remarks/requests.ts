@@ -3,7 +3,7 @@
  * a line that the trace of a failure prints below the message concerned.
  */
 
-import { addTo, groupBy } from '../../../common/core/collections.ts';
+import { addTo } from '../../../common/core/collections.ts';
 import { lastSegment } from '../../../stress/core/names.ts';
 import { displayNameOf, isInner, isStore } from '../participants.ts';
 import type { RunMessage } from '../run-message.ts';
@@ -34,7 +34,7 @@ export function staleReads(evidence: Evidence): readonly Remark[] {
   const ending = sentParts({ messages: evidence.messages }, 'write').filter(
     ({ isDeletion, holders, message }) => isDeletion || (isStore(message.to) && holders.length > 0),
   );
-  const deletions = groupBy(ending, ({ name }) => lastSegment(name));
+  const deletions = Map.groupBy(ending, ({ name }) => lastSegment(name));
   return answered.flatMap(({ name, revision, uids, text, message }) => {
     const { number, from, answers = 0 } = message;
     if (revision === 0 && countBefore(deletions.get(lastSegment(name)) ?? [], number) > 0) return [];

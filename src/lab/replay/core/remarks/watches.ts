@@ -3,7 +3,7 @@
  * that the trace of a failure prints below the message concerned.
  */
 
-import { countUpTo, groupBy } from '../../../common/core/collections.ts';
+import { countUpTo } from '../../../common/core/collections.ts';
 import { isStore } from '../participants.ts';
 import type { Action } from '../run-message.ts';
 import { byName, byRevision, type Evidence, firstAfter, type Remark, type SentPart, sentParts } from './remark.ts';
@@ -16,7 +16,7 @@ export function missedChanges(evidence: Evidence): readonly Remark[] {
   const { messages } = evidence;
   const events = sentParts({ messages }, 'event').filter(({ message }) => isStore(message.from));
   const changes = byName(byRevision(storedChanges(evidence)));
-  const found = [...groupBy(events, ({ message }) => message.watch ?? 0)].flatMap(([watch, shown]) => {
+  const found = [...Map.groupBy(events, ({ message }) => message.watch ?? 0)].flatMap(([watch, shown]) => {
     const [request] = messages[watch - 1]?.parts ?? [];
     if (request?.type !== 'watch') return [];
     return [...byName(shown)].flatMap(([name, ofKey]) =>

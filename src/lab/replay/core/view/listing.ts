@@ -44,7 +44,7 @@ export function matchingRows(
   known: ReadonlySet<string>,
 ): readonly number[] {
   const wanted = query.trim();
-  const pattern = new RegExp(wanted.replace(/[^\w\s]/g, '\\$&'), 'i');
+  const pattern = new RegExp(RegExp.escape(wanted), 'i');
   const isActor = (location: string): boolean =>
     location.includes(actor) && location.split(', ').some((each) => `${each}/`.startsWith(`${actor}/`));
   const isAbout = known.has(wanted)

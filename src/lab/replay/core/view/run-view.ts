@@ -3,7 +3,6 @@
  * and those that the printed trace of the violation shows are marked as causes.
  */
 
-import { groupBy } from '../../../common/core/collections.ts';
 import type { RunViolation } from '../../../engine/core/violation.ts';
 import { locationOfLine } from '../../../stress/core/source-line.ts';
 import { messageText } from '../lines.ts';
@@ -49,7 +48,7 @@ export function violationTitle(claim: string): string {
 function rowsOf(record: RunRecord, trace: Trace | null): readonly TraceRow[] {
   const { messages, events } = record;
   const causes = new Set([...(trace?.messages ?? []), ...(trace?.unsent ?? []), ...(trace?.events ?? [])]);
-  const remarks = groupBy(trace?.remarks ?? [], ({ about }) => about);
+  const remarks = Map.groupBy(trace?.remarks ?? [], ({ about }) => about);
   const replies = new Map(messages.map((message) => [message.answers, message]));
   // For a long list in a cause's row, the viewer shows the same entries as the printed trace.
   const printed = { has: ({ text }: Part): boolean => trace?.text.includes(text) === true };

@@ -3,7 +3,6 @@
  * messages and logs. A `Look` is a named style from `looks.ts`.
  */
 
-import { groupBy } from '../../../common/core/collections.ts';
 import { rounded } from '../statistics.ts';
 import { attributesOf, inkOn, type Look, softText } from './looks.ts';
 import { type Drawing, moved, type Shape, shape, tooltip } from './shapes.ts';
@@ -56,7 +55,7 @@ export function drawRing<Member extends RingMember>(ring: Ring<Member>, widthMin
   const inset: Point = [boxWidth / 2 + siteMargin, boxHeight / 2 + siteMargin];
   const height = capacity <= 2 ? 2 * inset[1] : Math.round(Math.max(3.8, capacity * 0.75) * (boxHeight + siteMargin));
   const members = inRing(ring.members, [width, height], inset);
-  const sites = [...groupBy(members, ({ site }) => site)].flatMap(([site, own]) =>
+  const sites = [...Map.groupBy(members, ({ site }) => site)].flatMap(([site, own]) =>
     site === undefined ? [] : siteArea(site, own, inset),
   );
   const links = members.flatMap((one, at) =>
@@ -82,7 +81,7 @@ function inRing<Member extends RingMember>(
   const lowest = count % 2 === 0 ? 1 : Math.cos(Math.PI / count);
   const radiusX = count === 1 ? 0 : Math.min(width / 2 - left, count * 36);
   const radiusY = (height - 2 * top) / (1 + lowest);
-  return [...groupBy(members, ({ site }) => site).values()].flat().map((member, at) => {
+  return [...Map.groupBy(members, ({ site }) => site).values()].flat().map((member, at) => {
     const angle = (2 * Math.PI * at) / count - (count === 2 ? Math.PI / 2 : 0);
     const y = count <= 2 ? height / 2 : top + radiusY * (1 - Math.cos(angle));
     return { center: [Math.round(width / 2 + radiusX * Math.sin(angle)), Math.round(y)], ...member };

@@ -3,7 +3,6 @@
  * Each check reads the journal of one test case, in which all actors have noted what they did and saw. In an entry,
  * `by` is the incarnation that wrote it and `at` its position.
  */
-import { groupBy } from '../../../../base/group-by.ts';
 import { isWithin, parentOf } from '../../../../runtime/actor/address.ts';
 import type { Call, Entry, Facts, Guarantee, Journal } from './journal.ts';
 import { type Expected, SupervisorModel, slackMs } from './supervisor-model.ts';
@@ -98,7 +97,7 @@ function* reachable(journal: Journal): Iterable<string> {
 }
 
 function* hooks(journal: Journal, { delays }: Facts): Iterable<string> {
-  const calls = groupBy(journal.all('hook'), ({ by }) => by);
+  const calls = Map.groupBy(journal.all('hook'), ({ by }) => by);
   for (const { by, at } of journal.all('ready')) {
     const [first, ...others] = calls.get(by) ?? [];
     const abortedAt = journal.positionOf(by, 'aborted');
@@ -123,7 +122,7 @@ function* orphans(journal: Journal): Iterable<string> {
 }
 
 function* supervision(journal: Journal, facts: Facts): Iterable<string> {
-  const bySpawn = groupBy(journal.all('started'), ({ spawn }) => spawn);
+  const bySpawn = Map.groupBy(journal.all('started'), ({ spawn }) => spawn);
   for (const spawn of journal.calls('spawn')) {
     const incarnations = bySpawn.get(spawn.id) ?? [];
     const model = new SupervisorModel(journal.settingsOf(spawn.path).supervision, parentOf(spawn.path) === undefined);

@@ -3,7 +3,6 @@
  * check reads the journal of one test case, in which all actors have noted what they did and saw. In an entry, `by` is
  * the incarnation that wrote it and `at` its position.
  */
-import { groupBy } from '../../../../base/group-by.ts';
 import { program } from './episode.ts';
 import type { Entry, Facts, Guarantee, Journal, Verb } from './journal.ts';
 
@@ -41,7 +40,7 @@ function mayBeLate({ verb, index = 0, by }: Entry<'received'>, facts: Facts): bo
 
 function* order(journal: Journal, facts: Facts): Iterable<string> {
   const received = journal.all('received').filter((entry) => !mayBeLate(entry, facts));
-  for (const entries of groupBy(received, ({ sender, by }) => `${sender} ${by}`).values()) {
+  for (const entries of Map.groupBy(received, ({ sender, by }) => `${sender} ${by}`).values()) {
     let latest: Entry<'received'> | undefined;
     let latestHandled: Entry<'received'> | undefined;
     for (const entry of entries) {
@@ -55,7 +54,7 @@ function* order(journal: Journal, facts: Facts): Iterable<string> {
 }
 
 function watchesOf(journal: Journal) {
-  const reports = groupBy(journal.all('status'), ({ by, watch }) => `${by} ${watch}`);
+  const reports = Map.groupBy(journal.all('status'), ({ by, watch }) => `${by} ${watch}`);
   return journal.all('watching').map((watch) => ({ seen: reports.get(`${watch.by} ${watch.watch}`) ?? [], ...watch }));
 }
 
@@ -82,8 +81,8 @@ function* tells(journal: Journal, facts: Facts): Iterable<string> {
   const done = new Set(journal.all('outcome').flatMap((each) => (each.code === 'done' ? keyOf(each) : [])));
   for (const verb of ['tell', 'send'] as const) {
     const ofVerb = <Each extends { readonly verb: Verb }>(all: readonly Each[]) => all.filter((it) => it.verb === verb);
-    const received = groupBy(ofVerb(journal.all('received')), ({ by }) => journal.pathOf(by));
-    for (const [path, sent] of groupBy(ofVerb(journal.all('sent')), ({ to }) => to)) {
+    const received = Map.groupBy(ofVerb(journal.all('received')), ({ by }) => journal.pathOf(by));
+    for (const [path, sent] of Map.groupBy(ofVerb(journal.all('sent')), ({ to }) => to)) {
       const certain = sent.filter((entry) => {
         const endAt = Math.min(journal.positionOf(entry.by, 'aborted'), journal.positionOf(entry.by, 'crashing'));
         return verb === 'tell' ? entry.at < endAt : done.has(keyOf(entry));
@@ -124,7 +123,7 @@ function* definiteFailures(journal: Journal): Iterable<string> {
 
 function* replies(journal: Journal): Iterable<string> {
   const answers = journal.all('received').filter(({ request }) => request !== undefined);
-  const byRequest = groupBy(answers, ({ by, request = 0 }) => keyOf({ by, sequence: request }));
+  const byRequest = Map.groupBy(answers, ({ by, request = 0 }) => keyOf({ by, sequence: request }));
   for (const [request, received] of byRequest)
     if (received.some(({ index = 0 }, position) => index !== position))
       yield `request ${request} received the items ${received.map(({ index = 0 }) => index).join(', ')}`;
@@ -133,7 +132,7 @@ function* replies(journal: Journal): Iterable<string> {
 }
 
 function* outcomes(journal: Journal): Iterable<string> {
-  const ends = groupBy(journal.all('outcome'), keyOf);
+  const ends = Map.groupBy(journal.all('outcome'), keyOf);
   for (const sent of journal.all('sent')) {
     if (sent.verb === 'tell' || !handled.has(sent.verb)) continue;
     const count = ends.get(keyOf(sent))?.length ?? 0;

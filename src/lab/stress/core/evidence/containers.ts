@@ -2,7 +2,6 @@
  * Finds the containers of a user's manifests that have never run, and test options that name no existing container or
  * image. A stress run with either has not tested what the user meant, so its outcome is `unknown` instead of `ok`.
  */
-import { groupBy } from '../../../../base/group-by.ts';
 import { keysOfImage } from '../../../../base/image-keys.ts';
 import {
   controllerOf,
@@ -62,7 +61,7 @@ const passingReasons: ReadonlySet<unknown> = new Set([undefined, 'ContainerCreat
 /** Of the replicas of a container, one must have started. `exempt` has the names of those that may be fake. */
 export function idleContainers({ pods, owners }: Manifests, exempt: readonly string[]): readonly IdleContainer[] {
   const ownerUids = new Set<string | undefined>(owners.map(({ object }) => uidOf(object)));
-  const podsByOwner = groupBy(pods, (pod) => controllerOf(pod)?.uid);
+  const podsByOwner = Map.groupBy(pods, (pod) => controllerOf(pod)?.uid);
   const groups = [
     ...owners.flatMap(({ kind, object }) =>
       needsPods(kind, object) ? { kind, object, template: templateOf(object) } : [],
