@@ -242,7 +242,7 @@ spec:
           configMap: { name: checkout }
       containers:
         - name: checkout
-          image: node:24-alpine
+          image: node:26-alpine
           command: [node, /app/main.mjs]
           ports: [{ containerPort: 8080 }]
           volumeMounts: [{ name: code, mountPath: /app }]

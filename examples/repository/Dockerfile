@@ -1,4 +1,4 @@
-FROM node:24
+FROM node:26
 RUN apt-get update && apt-get install --yes tini
 WORKDIR /app
 COPY . .

@@ -77,7 +77,7 @@ test.each([
 ])('the obstacle %j in a script, with accept %j, gives the outcome %s', async (line, accept, outcome) => {
   // The line depends on a file that the script makes, so the dry run does not reach it.
   const script = `node server.js &\nsleep 1\nif touch made && [ -f made ]; then\n${line}\nfi\nwait\n`;
-  const Dockerfile = 'FROM node:24\nWORKDIR /app\nCOPY . .\nCMD ["sh", "entry.sh"]';
+  const Dockerfile = 'FROM node:26\nWORKDIR /app\nCOPY . .\nCMD ["sh", "entry.sh"]';
   const images = {
     web: temporaryProject({ 'package.json': '{}', 'server.js': server(), 'entry.sh': script, Dockerfile }),
   };
@@ -86,7 +86,7 @@ test.each([
   const verdict = await stress({
     ...options,
     images,
-    accept: [...accept, 'a newer Node.js than 24'],
+    accept,
     seconds: 4,
     setup,
     check,

@@ -135,5 +135,5 @@ export async function pushShopImages(registry: Cluster): Promise<void> {
 
   using runtime = new ImageRoot();
   runtime.program(process.execPath, '/usr/local/bin/node');
-  await registry.pushImage('library/node:24-alpine', { directory: runtime.folder, command: ['node'] });
+  await registry.pushImage('library/node:26-alpine', { directory: runtime.folder, command: ['node'] });
 }

@@ -156,7 +156,7 @@ const clientOf = (server: string): object => ({
     containers: [
       {
         name: 'client',
-        image: 'node:22',
+        image: 'node:26',
         command: ['node', '/files/client.mjs', server],
         volumeMounts: [{ name: 'files', mountPath: '/files' }],
       },

@@ -3,9 +3,9 @@ import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 export const baseImages = {
-  dash: 'node:24-bookworm',
-  busybox: 'node:24-alpine',
-  bash: 'registry.access.redhat.com/ubi9/nodejs-22',
+  dash: 'node:26-bookworm',
+  busybox: 'node:26-alpine',
+  bash: 'registry.access.redhat.com/ubi9/nodejs-26',
 };
 
 export type Shell = keyof typeof baseImages;

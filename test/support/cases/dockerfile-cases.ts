@@ -12,7 +12,7 @@ export interface RepositoryCase {
 }
 
 export const docker = (...lines: readonly string[]): string =>
-  ['FROM node:24', 'WORKDIR /app', 'COPY . .', ...lines].join('\n');
+  ['FROM node:26', 'WORKDIR /app', 'COPY . .', ...lines].join('\n');
 
 /** Prints the user, and the outcome of each call of `node:fs`. */
 const tries = (...calls: readonly string[]): string => `const fs = require('node:fs');
@@ -51,7 +51,7 @@ export const dockerfileCases: Readonly<Record<string, RepositoryCase>> = {
   },
   'COPY --chown leaves the working directory to root': {
     files: {
-      Dockerfile: 'FROM node:24\nWORKDIR /app\nCOPY --chown=node:node . .\nUSER 1000\nCMD ["node", "try.js"]',
+      Dockerfile: 'FROM node:26\nWORKDIR /app\nCOPY --chown=node:node . .\nUSER 1000\nCMD ["node", "try.js"]',
       'cache/old': '',
       'try.js': writes('new', 'cache/new', 'cache/old'),
     },

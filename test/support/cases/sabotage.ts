@@ -317,7 +317,7 @@ const quietSabotages: Readonly<Record<string, Sabotage>> = {
     { ...slow, ...acceptable },
   ),
   'a Dockerfile that starts the module differently': unknown(
-    { files: { Dockerfile: 'FROM node:24\nWORKDIR /app\nCOPY . .\nCMD node shop.mjs\n' } },
+    { files: { Dockerfile: 'FROM node:26\nWORKDIR /app\nCOPY . .\nCMD node shop.mjs\n' } },
     /would start it differently/,
     acceptable,
   ),

@@ -24,9 +24,9 @@ interface SignalCase {
 }
 
 export const baseImages = {
-  dash: 'node:24',
-  busybox: 'node:24-alpine',
-  bash: 'registry.access.redhat.com/ubi9/nodejs-22',
+  dash: 'node:26-bookworm',
+  busybox: 'node:26-alpine',
+  bash: 'registry.access.redhat.com/ubi9/nodejs-26',
 };
 
 const graceSeconds = 4;

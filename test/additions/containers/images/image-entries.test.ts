@@ -6,7 +6,7 @@ import { ImageEntries } from '../../../../src/additions/containers/images/image-
 const context: Readonly<Record<string, number>> = { '/': 0, '/data': 0, '/start.sh': 0o644, '/data/seed': 0o644 };
 
 function read(lines: string, target: string | null = null): DockerfileImage {
-  const text = `FROM node:24 AS base\nWORKDIR /app\n${lines}`;
+  const text = `FROM node:26 AS base\nWORKDIR /app\n${lines}`;
   return readDockerfile(text, { path: '/bin', target, scriptsChangeFiles: false }) as DockerfileImage;
 }
 

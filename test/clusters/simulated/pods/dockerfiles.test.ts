@@ -67,7 +67,7 @@ test.each([
   ],
   [docker('ADD https://example.com/list.txt .', start), '', 'line 4: the container lacks the files of https://'],
   [docker('COPY --from=acme/assets /public public', start), '', 'line 4: the container lacks the files of /public'],
-  [docker(start).replace('node:24', 'acme/base'), '', 'line 1: the base image acme/base is not known'],
+  [docker(start).replace('node:26', 'acme/base'), '', 'line 1: the base image acme/base is not known'],
   [docker('RUN chown $(cat who) .', 'USER node', start), write, 'line 4: the container may change /app/a only if'],
   [docker('RUN ./prepare', start), '', 'line 4: RUN is not executed, and what this command does to /app/server.js'],
   [docker('RUN [ -f a ] && rm *.js || true', start), '', 'line 4: RUN is not executed, and what this command does'],
@@ -122,7 +122,7 @@ test.each([
   ['(no lib)', docker('RUN rm -r lib', start), { files: { 'lib/a.js': '' } }],
   ['the step at', docker('RUN ./prepare', start), {}],
   ['will run as root', docker(start), { container: nonRoot }],
-  ['a newer Node.js than 16', docker(start).replace('24', '16'), {}],
+  ['a newer Node.js than 16', docker(start).replace('26', '16'), {}],
   ['docker/web.Dockerfile', '', { files: { 'docker/web.Dockerfile': docker('CMD npm start') } }],
 ])('a module is unknown with %j', async (reason, text, more) => {
   const verdict = await stress(testOf(text, { mapped, ...more }));
@@ -140,7 +140,7 @@ test('a module is OK if its Dockerfile builds it, or belongs to another image', 
 
 test.each([
   [docker('USER node', 'RUN npm ci', start), /line 5: the build fails with EACCES.*\/app\/node_modules/],
-  [docker(start).replace('node:24', 'alpine:3.23'), /the base image has no "node"/],
+  [docker(start).replace('node:26', 'alpine:3.23'), /the base image has no "node"/],
   [docker('USER node', start).replace('/app', '/root/app'), /the user 1000 cannot read \/root:/],
   [docker('RUN chmod 600 *.js', 'USER node', start), /cannot read \/app\/server.js/],
   [docker('RUN rm server.js && npm ci', start), /cannot find module 'server.js'/],
@@ -151,7 +151,7 @@ test.each([
 test.each([
   docker('RUN chown node .', 'USER node', 'RUN npm ci', start),
   docker('USER node', 'RUN npm install -g pnpm', start),
-  docker('RUN apk add npm', start).replace('node:24', 'alpine'),
+  docker('RUN apk add npm', start).replace('node:26', 'alpine'),
   docker('RUN chmod 755 /root', 'USER node', start).replace('/app', '/root/app'),
   docker('RUN rm server.js && cd client && npm run build', start),
 ])('%j starts', async (text) => {

@@ -18,7 +18,7 @@ function project(base: string, instructions: string, files: Files): string {
 /** The lines depend on a file that the script makes, so the dry run does not reach them. */
 function verdictWith(lines: string, accept: readonly string[] = []) {
   const script = `node server.js &\nsleep 1\nif touch made && [ -f made ]; then\n${lines}\nfi\nwait\n`;
-  const images = { web: project('node:24', 'CMD ["sh", "entry.sh"]', { 'entry.sh': script }) };
+  const images = { web: project('node:26', 'CMD ["sh", "entry.sh"]', { 'entry.sh': script }) };
   const workloads = [{ run: () => fetch('http://web', { signal: AbortSignal.timeout(500) }), rate: 5 }];
   return stress({ ...options, images, accept, seconds: 3, setup: (cluster) => deploy(cluster, 'web'), workloads });
 }
@@ -60,35 +60,35 @@ const runsEntry = 'ENTRYPOINT ["./entry.sh"]';
 
 test('an image starts only if its Dockerfile gives it what it needs', async () => {
   const cases: readonly (readonly [base: string, instructions: string, script: string, result: RegExp])[] = [
-    ['node:24', runsEntry, serves, has('fileModes') ? /no execute bit/ : /^started/],
-    ['node:24', `RUN chmod +x entry.sh\n${runsEntry}`, serves, /^started/],
-    ['node:24', `RUN chmod +x entry.sh\n${runsEntry}`, ofWindows, /CRLF line ends/],
-    ['node:24', `RUN dos2unix entry.sh && chmod +x entry.sh\n${runsEntry}`, ofWindows, /^started/],
-    ['node:24', 'CMD ["sh", "entry.sh"]', ofWindows, /^entry.sh, line 2: .*CRLF line ends/],
-    ['node:24-alpine', `RUN chmod +x entry.sh\n${runsEntry}`, serves.replace('sh', 'bash'), /has no "bash"/],
-    ['node:24-alpine', 'CMD command -v curl || echo without', '', /^without/],
-    ['node:24', 'ENTRYPOINT ["tini", "--", "echo", "started"]', '', /has no "tini"/],
-    ['node:24', 'CMD ["pnpm", "start"]', '', /has no "pnpm"/],
-    ['node:24', 'CMD set -o pipefail; echo started', '', /Illegal option -o pipefail \(sh is dash/],
-    ['node:24-trixie', 'CMD set -o pipefail; echo started', '', /^started/],
-    ['node:24', 'RUN ln -sf /bin/bash /bin/sh\nCMD set -o pipefail; echo started', '', /^started/],
-    ['node:24', 'ENTRYPOINT ["./docker-entrypoint.sh", "true"]', '', /is no file of the container/],
-    ['node:24', 'ENTRYPOINT ["/opt/node", "-v"]', '', /has no \/opt\/node: write \/usr\/local\/bin\/node/],
-    ['node:24', `RUN apt-get install tini\n${startedBy('/sbin/tini')}`, '', /write \/usr\/bin\/tini/],
-    ['node:24-alpine', `RUN apk add tini=0.19.0-r3\n${startedBy('/sbin/tini')}`, '', /^started/],
-    ['node:24', `ADD https://example.com/tini /tini\n${startedBy('/tini')}`, '', /^started/],
-    ['node:24', `RUN ./prepare\n${startedBy('tini')}`, '', /only if a step .*\nstarted/],
+    ['node:26', runsEntry, serves, has('fileModes') ? /no execute bit/ : /^started/],
+    ['node:26', `RUN chmod +x entry.sh\n${runsEntry}`, serves, /^started/],
+    ['node:26', `RUN chmod +x entry.sh\n${runsEntry}`, ofWindows, /CRLF line ends/],
+    ['node:26', `RUN dos2unix entry.sh && chmod +x entry.sh\n${runsEntry}`, ofWindows, /^started/],
+    ['node:26', 'CMD ["sh", "entry.sh"]', ofWindows, /^entry.sh, line 2: .*CRLF line ends/],
+    ['node:26-alpine', `RUN chmod +x entry.sh\n${runsEntry}`, serves.replace('sh', 'bash'), /has no "bash"/],
+    ['node:26-alpine', 'CMD command -v curl || echo without', '', /^without/],
+    ['node:26', 'ENTRYPOINT ["tini", "--", "echo", "started"]', '', /has no "tini"/],
+    ['node:26', 'CMD ["pnpm", "start"]', '', /has no "pnpm"/],
+    ['node:26-bookworm', 'CMD set -o pipefail; echo started', '', /Illegal option -o pipefail \(sh is dash/],
+    ['node:26', 'CMD set -o pipefail; echo started', '', /^started/],
+    ['node:26-bookworm', 'RUN ln -sf /bin/bash /bin/sh\nCMD set -o pipefail; echo started', '', /^started/],
+    ['node:26', 'ENTRYPOINT ["./docker-entrypoint.sh", "true"]', '', /is no file of the container/],
+    ['node:26', 'ENTRYPOINT ["/opt/node", "-v"]', '', /has no \/opt\/node: write \/usr\/local\/bin\/node/],
+    ['node:26', `RUN apt-get install tini\n${startedBy('/sbin/tini')}`, '', /write \/usr\/bin\/tini/],
+    ['node:26-alpine', `RUN apk add tini=0.19.0-r3\n${startedBy('/sbin/tini')}`, '', /^started/],
+    ['node:26', `ADD https://example.com/tini /tini\n${startedBy('/tini')}`, '', /^started/],
+    ['node:26', `RUN ./prepare\n${startedBy('tini')}`, '', /only if a step .*\nstarted/],
     ['cgr.dev/chainguard/node', startedBy('dumb-init'), '', /^started/],
-    ['node:24', `RUN chmod +x entry.sh\n${runsEntry}`, serves.replace('sh', 'ash'), /has no "ash"/],
+    ['node:26', `RUN chmod +x entry.sh\n${runsEntry}`, serves.replace('sh', 'ash'), /has no "ash"/],
     ['alpine:3.22', 'RUN apk add nodejs\nCMD node -v; npm start', '', /^v\d.*\n.*has no "npm"/],
-    ['node:24', 'CMD PATH=/app/bin; echo started; node -v', '', /^started\n.*"node" is not in PATH/],
-    ['node:24', 'CMD npx cross-env A=1 true', '', /add its package to dependencies/],
-    ['node:24', 'RUN npx tool generate\nCMD tool', '', /"tool" is not in the PATH/],
-    ['node:24', 'RUN npm install -g @shop/cli@2\nCMD tool', '', /^started/],
-    ['node:24', 'CMD chmod 600 server.js; ./entry.sh', serves, /no execute bit/],
-    ['node:24', 'CMD chmod +x entry.sh && [ -x entry.sh ] && ./entry.sh', serves, /^started/],
-    ['node:24', 'CMD timeout -k 1 1 node server.js; echo $?', '', /^124/m],
-    ['node:24', `CMD timeout -k 1 1 sh -c 'trap "" TERM; sleep 9'; echo $?`, '', /^137/],
+    ['node:26', 'CMD PATH=/app/bin; echo started; node -v', '', /^started\n.*"node" is not in PATH/],
+    ['node:26', 'CMD npx cross-env A=1 true', '', /add its package to dependencies/],
+    ['node:26', 'RUN npx tool generate\nCMD tool', '', /"tool" is not in the PATH/],
+    ['node:26', 'RUN npm install -g @shop/cli@2\nCMD tool', '', /^started/],
+    ['node:26', 'CMD chmod 600 server.js; ./entry.sh', serves, /no execute bit/],
+    ['node:26', 'CMD chmod +x entry.sh && [ -x entry.sh ] && ./entry.sh', serves, /^started/],
+    ['node:26', 'CMD timeout -k 1 1 node server.js; echo $?', '', /^124/m],
+    ['node:26', `CMD timeout -k 1 1 sh -c 'trap "" TERM; sleep 9'; echo $?`, '', /^137/],
   ];
   const images = Object.fromEntries(
     cases.map(([base, instructions, script], index) => [
