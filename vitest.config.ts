@@ -1,8 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { defineConfig } from 'vitest/config';
-// The global setups run in this process.
-import './test/support/setup/load-typescript.mjs';
-import { simulationFlags } from './test/clusters/scenarios/v8-flags.ts';
 import { skippedFiles, unfinishedFiles } from './test/support/setup/reporters.ts';
 
 // The folder and the name of a file decide how it runs. See test/README.md.
@@ -12,7 +9,6 @@ const platform = 'test/**/*.integration{,.slow}.test.ts';
 const slow = 'test/**/*.slow.test.ts';
 
 const build = 'test/support/setup/build-workers.ts';
-const loader = 'test/support/setup/load-typescript.mjs';
 const setups = ['test/support/setup/equal-bytes.ts', 'test/support/setup/seed-properties.ts'];
 
 const measuresCoverage = process.argv.some((argument) => argument.startsWith('--coverage'));
@@ -21,11 +17,8 @@ const measuresCoverage = process.argv.some((argument) => argument.startsWith('--
 const withoutVite = {
   experimental: { viteModuleRunner: measuresCoverage, nodeLoader: false },
   globalSetup: [build],
-  setupFiles: [loader, ...setups],
+  setupFiles: setups,
 };
-
-/** Node.js 20 has no quick optimizing compiler, and would spend a fifth of the time on code that soon ends. */
-const quickTestFlags = process.versions.node.startsWith('20.') ? ['--interrupt-budget=1500000'] : [];
 
 const onThreads = {
   globalSetup: [build, 'test/support/setup/etcd-for-all.ts', 'test/support/setup/fixture-networks.ts'],
@@ -56,7 +49,6 @@ export default defineConfig({
       {
         ...withoutVite,
         name: 'fast',
-        execArgv: quickTestFlags,
         include: ['test/**/*.test.ts'],
         exclude: [simulated, threads, platform, slow],
       },
@@ -65,7 +57,6 @@ export default defineConfig({
         name: 'sim',
         include: [simulated, slow],
         exclude: [threads, platform],
-        execArgv: simulationFlags,
         testTimeout: 1_200_000,
       },
       // Some of these load modules with Vite, as the tests of users do.
@@ -74,7 +65,7 @@ export default defineConfig({
         ...withoutVite,
         ...onThreads,
         name: 'threads',
-        setupFiles: [loader, ...setups, 'test/support/setup/on-etcd.ts'],
+        setupFiles: [...setups, 'test/support/setup/on-etcd.ts'],
         include: [threads],
       },
     ].map((test) => ({ extends: true, test })),

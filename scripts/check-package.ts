@@ -84,7 +84,7 @@ async function compileEntryPoints(project: string): Promise<void> {
   );
   writeFileSync(join(project, 'entry-points.ts'), lines.join('\n'));
   const tools = ['typescript', 'vitest'].map((name) => `${name}@${devDependencies[name]}`);
-  for (const types of ['@types/node@20.19', '@types/node@latest']) {
+  for (const types of ['@types/node@26.0', '@types/node@latest']) {
     await run(project, 'npm', 'install', '--no-audit', '--no-fund', '--save-dev', ...tools, types);
     const options = ['--noEmit', '--strict', '--module', 'nodenext', '--target', 'esnext', '--types', 'node'];
     await run(project, process.execPath, 'node_modules/typescript/bin/tsc', ...options, 'entry-points.ts');

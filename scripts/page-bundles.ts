@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { type BuildOptions, build } from 'esbuild';
 
-const common: BuildOptions = { bundle: true, minify: true, platform: 'browser', target: 'es2022', logLevel: 'warning' };
+const common: BuildOptions = { bundle: true, minify: true, platform: 'browser', target: 'es2025', logLevel: 'warning' };
 
 /** Writes a script and a style sheet for each page of src/additions/pages/browser, the worker of the playground, and the library. */
 export async function writeBrowserBundles(): Promise<void> {

@@ -11,7 +11,6 @@
  */
 import { writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { setFlagsFromString } from 'node:v8';
 import { Command, InvalidArgumentError } from 'commander';
 import { catalog } from '../src/lab/stress/catalog.ts';
 import { fuzz } from '../src/lab.ts';
@@ -20,7 +19,6 @@ import { describeViolation, type Scenario, type ScenarioResult } from '../test/c
 import { scenarios } from '../test/clusters/scenarios/scenarios.ts';
 import { runSeeds, type SeedSummary, seedRange, spareSeedRange } from '../test/clusters/scenarios/seeds.ts';
 import { tallyText } from '../test/clusters/scenarios/tally.ts';
-import { simulationFlags } from '../test/clusters/scenarios/v8-flags.ts';
 
 interface Options {
   readonly scenario: Scenario;
@@ -34,8 +32,6 @@ interface Options {
 /** Only a search on one thread is deterministic, so this many run side by side. */
 const searchesAtOnce = 2;
 const searchesMax = 8;
-
-for (const flag of simulationFlags) setFlagsFromString(flag);
 
 const program = new Command('npm run sim --')
   .enablePositionalOptions()

@@ -1,6 +1,5 @@
 /** The public entry point of the package: everything that programs can import from `threemaster`. */
 import './additions/cluster.ts';
-import { clientNodeHint } from './platform/cluster/client-node-hint.ts';
 
 export type { Container, ContainerMain } from './additions/node-pods/container/container.ts';
 export type { ContainerFiles } from './additions/node-pods/container/container-files.ts';
@@ -49,6 +48,7 @@ export type { MetricPublisher, MetricReference, MetricValue } from './cluster/ap
 export type { PodLogOptions } from './cluster/api/pod-log.ts';
 export type { Published, PublishOptions } from './cluster/api/published-ports.ts';
 export type { SpawnOptions } from './cluster/api/spawned-actors.ts';
+export { deleteKey, isAbsent, putKey, readKey, revisionIs, valueIs } from './cluster/api/transaction-parts.ts';
 export { WaitTimeoutError } from './cluster/api/wait-timeout-error.ts';
 export { type WaitCondition, type WaitOptions } from './cluster/api/waits.ts';
 export type { WhyOptions } from './cluster/api/why.ts';
@@ -71,6 +71,7 @@ export type { FaultProgress, FaultReport, InjectedFault } from './cluster/faults
 export type { FaultPlans, FaultRunOptions } from './cluster/faults/fault-plans.ts';
 export type { ForkOptions } from './cluster/lifecycle/fork-cluster.ts';
 export { ForkError, type ForkErrorCode } from './cluster/lifecycle/fork-error.ts';
+export type { MemberRestartOptions } from './cluster/lifecycle/graceful-stop.ts';
 export { Member } from './cluster/member.ts';
 export { MembershipError, type MembershipErrorCode } from './cluster/membership/membership-error.ts';
 export type { ApiServerOptions } from './cluster/options/api-server-options.ts';
@@ -233,10 +234,3 @@ export type { Compare, Operation, OperationResult, Transaction } from './store/m
 export type { Fence } from './store/replica/recipes/election.ts';
 export type { ReplicaSettings } from './store/replica/replica-options.ts';
 export type { StoreReply, StoreRequest, StoreStatus } from './store/replica/store-request.ts';
-
-const hint = clientNodeHint(process.versions.node);
-// process.emitWarning would write a moment later, and the failed import may have ended the process by then.
-if (hint !== null) process.stderr.write(`threemaster: ${hint}\n`);
-
-export { deleteKey, isAbsent, putKey, readKey, revisionIs, valueIs } from './cluster/api/transaction-parts.ts';
-export type { MemberRestartOptions } from './cluster/lifecycle/graceful-stop.ts';

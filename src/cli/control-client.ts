@@ -64,7 +64,6 @@ export class ControlClient {
     const notice = setTimeout(() => this.#notice(this.#frozenReason()), noticeMs);
     const late = AbortSignal.timeout(frozenMs);
     const pong = await this.#ping(AbortSignal.any([cancel, late])).finally(() => clearTimeout(notice));
-    // This also keeps `late` from being collected, which `AbortSignal.any` does not in Node.js 20.
     if (pong !== null || !late.aborted) return;
     const reason = this.#frozenReason();
     const { pid } = this.#running.process;

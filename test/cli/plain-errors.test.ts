@@ -28,10 +28,10 @@ test('an internal error is shown with its stack', () => {
 });
 
 test.each([
-  ['18.20.8', 'threemaster needs Node.js 20.19 or later; this is 18.20.8'],
-  ['20.18.0', 'threemaster needs Node.js 20.19 or later; this is 20.18.0'],
-  ['20.19.0', null],
-  ['24.1.0', null],
+  ['8.17.0', 'threemaster needs Node.js 26 or later; this is 8.17.0'],
+  ['25.9.0', 'threemaster needs Node.js 26 or later; this is 25.9.0'],
+  ['26.0.0', null],
+  ['27.1.0', null],
 ])('Node.js %s', (version, want) => {
   expect(versionProblem(version)).toBe(want);
 });

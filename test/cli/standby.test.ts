@@ -8,10 +8,10 @@ import { standbyReport } from '../../src/cli/standby/core/standby-command.ts';
 describe('process compatibility', () => {
   const status = 'Name:\tnode\nUmask:\t0022\nPid:\t7\nUid:\t1000\nCapEff:\t0\nSeccomp:\t0\nCpus_allowed:\t3\n';
   const variables = { LANG: 'C', TZ: 'UTC', PWD: '/a', THREEMASTER_TOKEN: 'secret', TMPDIR: '/scratch' };
-  const facts: ProcessFacts = { programs: ['v20.19.0', 'command.js 1'], variables, status, confinement: ['net:[1]'] };
+  const facts: ProcessFacts = { programs: ['v26.0.0', 'command.js 1'], variables, status, confinement: ['net:[1]'] };
 
   test.each<[string, Partial<ProcessFacts>]>([
-    ['another build', { programs: ['v20.19.0', 'command.js 2'] }],
+    ['another build', { programs: ['v26.0.0', 'command.js 2'] }],
     ['another namespace', { confinement: ['net:[2]'] }],
     ['another umask', { status: status.replace('0022', '0077') }],
     ['another user', { status: status.replace('1000', '0') }],

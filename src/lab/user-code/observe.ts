@@ -10,7 +10,6 @@ import { type ClientHttp2Stream, constants, type IncomingHttpHeaders } from 'nod
 import type { Socket } from 'node:net';
 import { followAssertions } from '../../platform/nodejs/assertions.ts';
 import { type Scope, scopes } from '../../platform/nodejs/scopes/scope.ts';
-import { followHttp2Requests } from '../../platform/nodejs/sockets/http2-requests.ts';
 import { isAbort, networkOutcome } from '../common/network-errors.ts';
 
 /** A status, or null without a reply. `broken` follows a status if the server has not sent the whole body. */
@@ -34,6 +33,7 @@ interface Exchange {
   readonly response: { readonly statusCode: number };
   readonly error: Error;
   readonly socket: Socket;
+  readonly stream: ClientHttp2Stream;
 }
 
 interface Followed {
@@ -94,6 +94,7 @@ const listeners = Object.entries<(exchange: Exchange) => void>({
   },
   'undici:request:headers': takeReply,
   'undici:request:error': ({ request, error }) => end(request, isBreak(error)),
+  'http2.client.stream.created': ({ stream }) => followStream(stream),
   'http.client.request.start': ({ request }) => {
     if (begin(request, request.method, request.path) === undefined) return;
     (request as ClientRequest).once(
@@ -139,17 +140,17 @@ function followStream(stream: ClientHttp2Stream): void {
 }
 
 let users = 0;
-let restores: readonly (() => void)[] = [];
+let stopFollowingAssertions = (): void => {};
 
 /** Starts reporting to observers. Returns the function that stops it. */
 export function startObserving(): () => void {
   if (users++ === 0) {
     for (const [channel, listener] of listeners) subscribe(channel, listener);
-    restores = [followHttp2Requests(followStream), followAssertions((error) => currentObserver()?.onAssertion(error))];
+    stopFollowingAssertions = followAssertions((error) => currentObserver()?.onAssertion(error));
   }
   return () => {
     if (--users > 0) return;
     for (const [channel, listener] of listeners) unsubscribe(channel, listener);
-    for (const restore of restores) restore();
+    stopFollowingAssertions();
   };
 }

@@ -1,6 +1,6 @@
 /**
- * Node.js' cache of compiled modules, which exists from version 22.8 on. It lies in the installation, beside the code
- * cache of the bundles, because the default folder is in the temporary directory, where another user can create it.
+ * Node.js' cache of compiled modules. It lies in the installation, beside the code cache of the bundles, because the
+ * default folder is in the temporary directory, where another user can create it.
  */
 import { mkdirSync, statSync } from 'node:fs';
 import Module, { createRequire } from 'node:module';
@@ -11,15 +11,14 @@ const overriding = ['NODE_COMPILE_CACHE', 'NODE_DISABLE_COMPILE_CACHE', 'NODE_V8
 
 /** Caches the modules that this thread loads from now on. Node.js writes them when the thread ends. */
 export function enableCompileCache(): void {
-  const { enableCompileCache: enable } = Module as { enableCompileCache?: (folder: string) => unknown };
-  if (enable === undefined || overriding.some((name) => process.env[name])) return;
+  if (overriding.some((name) => process.env[name])) return;
   const bundles = dirname(createRequire(import.meta.url).resolve('#workers/worker-entry'));
   const folder = join(bundles, 'modules.cache');
   try {
     // The owner of the installation could not remove a folder that root has made in it.
     if (!isOwn(bundles)) return;
     mkdirSync(folder, { recursive: true, mode: 0o700 });
-    if (isOwn(folder)) enable(folder);
+    if (isOwn(folder)) Module.enableCompileCache(folder);
   } catch {
     // If the installation is read-only, each start compiles the code.
   }

@@ -213,7 +213,7 @@ export function checkedPrototype(kind: string, { neededFor, sample, names }: Int
   const missing = names.filter((name) => !(name in object));
   if (missing.length === 0) return Object.getPrototypeOf(object) as object;
   throw new UnsupportedNodeError(
-    `the ${kind} of Node.js ${process.version} lack ${missing.join(', ')}, which Threemaster needs for ${neededFor}. Use Node.js 20, 22, 24 or 26, or a newer version of Threemaster`,
+    `the ${kind} of Node.js ${process.version} lack ${missing.join(', ')}, which Threemaster needs for ${neededFor}. Use Node.js 26, or a newer version of Threemaster`,
   );
 }
 

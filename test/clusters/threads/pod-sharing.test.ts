@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { createRequire, isBuiltin } from 'node:module';
+import { createRequire } from 'node:module';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -93,7 +93,7 @@ test('the threads that a module starts have the files and the loopback of its po
   expect(existsSync(join(folder, 'app/new'))).toBe(false);
 });
 
-test.runIf(isBuiltin('node:sqlite'))('the databases of node:sqlite are files of the container', async () => {
+test('the databases of node:sqlite are files of the container', async () => {
   const folder = temporaryProject(app);
   const { DatabaseSync } = createRequire(import.meta.url)('node:sqlite');
   const seed = new DatabaseSync(join(folder, 'app/seed.db'));

@@ -100,7 +100,7 @@ test('a key of images matches with any tag or digest, and not a longer name', ()
 
 test('the exception of a real process is known by the last line that Node.js prints', () => {
   const error = 'TypeError: no lamp\n    at main.js:1:1';
-  expect(exceptionOf({ log: `main.js:1\n\n${error}\n\nNode.js v20.19.0\n` })).toBe(error);
+  expect(exceptionOf({ log: `main.js:1\n\n${error}\n\nNode.js v26.0.0\n` })).toBe(error);
   expect(exceptionOf({ log: `${error}\n` })).toBeUndefined();
 });
 

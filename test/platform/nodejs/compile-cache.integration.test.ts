@@ -1,13 +1,11 @@
 /** Where the compiled code of modules is cached, and when it is not. */
 import { execFileSync } from 'node:child_process';
 import { chownSync, existsSync, mkdirSync, readdirSync, statSync } from 'node:fs';
-import Module from 'node:module';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
 import { expect, test } from 'vitest';
 import { temporaryProject } from '../io/user-modules/projects.ts';
 
-const hasCache = 'enableCompileCache' in Module;
 const isRoot = process.geteuid?.() === 0;
 const nobody = 65_534;
 
@@ -15,7 +13,7 @@ const nobody = 65_534;
 function installation() {
   const folder = temporaryProject({
     'package.json': '{ "type": "module", "imports": { "#workers/worker-entry": "./workers/entry.js" } }',
-    'workers/entry.js': 'console.log((await import("node:module")).getCompileCacheDir?.() ?? "");',
+    'workers/entry.js': 'console.log((await import("node:module")).getCompileCacheDir() ?? "");',
     'main.js': '(await import("./cache.js")).enableCompileCache(); await import("#workers/worker-entry");',
   });
   buildSync({ entryPoints: ['src/platform/nodejs/compile-cache.ts'], outfile: join(folder, 'cache.js') });
@@ -23,11 +21,10 @@ function installation() {
   return { run, bundles: join(folder, 'workers'), cache: join(folder, 'workers/modules.cache') };
 }
 
-test('the cache is in the installation and private, if Node.js has one', () => {
+test('the cache is in the installation and private', () => {
   const { run, cache } = installation();
-  expect(run().includes('modules.cache')).toBe(hasCache);
-  expect(existsSync(cache)).toBe(hasCache);
-  if (!hasCache) return;
+  expect(run().includes('modules.cache')).toBe(true);
+  expect(existsSync(cache)).toBe(true);
   expect(readdirSync(cache, { recursive: true }).length).toBeGreaterThan(1);
   if (process.geteuid !== undefined) expect(statSync(cache).mode & 0o077).toBe(0);
 });
@@ -42,5 +39,5 @@ test.for(['bundles', 'cache'] as const)('there is no cache if another user owns 
   const { run, ...folders } = installation();
   mkdirSync(folders[name], { recursive: true });
   if (isRoot) chownSync(folders[name], nobody, nobody);
-  expect(run() === '').toBe(isRoot || !hasCache);
+  expect(run() === '').toBe(isRoot);
 });

@@ -1,6 +1,5 @@
 /** Repositories with their Dockerfiles and start scripts, which run in simulation and on threads. */
 import { existsSync, readFileSync } from 'node:fs';
-import Module from 'node:module';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { Cluster, type ClusterOptions } from '../../../src/index.ts';
@@ -56,7 +55,7 @@ const repositoryCases: Readonly<Record<string, RepositoryCase>> = {
   'a stage inherits ARG, whose default can use ENV, also with CRLF and a BOM': {
     files: {
       Dockerfile: `\uFEFF${docker('ENV A=a', 'ARG B=$A-b', 'FROM base', 'ENV \\', 'MODE=$B', 'CMD node server.js')}`
-        .replace('node:24', 'node:24 AS base')
+        .replace('node:26', 'node:26 AS base')
         .replaceAll('\n', '\r\n'),
     },
     log: 'server.js /app a-b\n',
@@ -174,16 +173,14 @@ const repositoryCases: Readonly<Record<string, RepositoryCase>> = {
     log: /^shop\n.*needs an import attribute/s,
     exitCode: 1,
   },
-  ...('stripTypeScriptTypes' in Module && {
-    'plain Node.js only strips types': {
-      files: {
-        'main.mts': "enum Size { small } console.log('size', Size.small);",
-        Dockerfile: docker('CMD node --experimental-transform-types main.mts; node main.mts'),
-      },
-      log: /size 0\n.*enum is not supported in strip-only mode/s,
-      exitCode: 1,
+  'plain Node.js only strips types': {
+    files: {
+      'main.mts': "enum Size { small } console.log('size', Size.small);",
+      Dockerfile: docker('CMD node --experimental-transform-types main.mts; node main.mts'),
     },
-  }),
+    log: /size 0\n.*enum is not supported in strip-only mode/s,
+    exitCode: 1,
+  },
   'an import must name its file exactly': {
     files: {
       ...packages,
@@ -289,7 +286,7 @@ const repositoryCases: Readonly<Record<string, RepositoryCase>> = {
   },
   'Alpine has bash and curl only if the Dockerfile adds them': {
     files: {
-      Dockerfile: 'FROM node:24-alpine\nRUN apk add bash\nCMD ["bash", "-c", "echo started; curl localhost"]',
+      Dockerfile: 'FROM node:26-alpine\nRUN apk add bash\nCMD ["bash", "-c", "echo started; curl localhost"]',
     },
     log: /^started\n.*the base image has no "curl"/,
     exitCode: 127,

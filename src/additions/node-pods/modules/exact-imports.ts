@@ -4,7 +4,7 @@
  */
 
 import { statSync } from 'node:fs';
-import Module, { createRequire } from 'node:module';
+import { createRequire, stripTypeScriptTypes } from 'node:module';
 import { basename, dirname, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Resolver } from '../../../kubernetes/ports/container-thread.ts';
@@ -35,17 +35,16 @@ export const plainNodeError = asLoader(
   },
 );
 
-/** Throws the error of a Node.js that only strips types, if this version can tell. */
+/** Throws the error of a Node.js that only strips types. */
 export const checkStrippable = asLoader((url: string, resolver: Resolver): void => {
   if (resolver !== 'node' || !/^file:.*\.[cm]?ts$/.test(url)) return;
   const source = readText(fileURLToPath(url));
-  const { stripTypeScriptTypes } = Module as { stripTypeScriptTypes?(code: string): string };
   try {
-    if (mayNeedTransform.test(source)) unscoped(() => stripTypeScriptTypes?.(source));
+    if (mayNeedTransform.test(source)) unscoped(() => stripTypeScriptTypes(source));
   } catch (cause) {
     const { code, message } = cause as ImportError;
     if (code !== 'ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX') return;
-    const remedy = 'Compile the file, or start it with tsx or --experimental-transform-types';
+    const remedy = 'Compile the file, or start it with tsx';
     throw Object.assign(new SyntaxError(`${fileURLToPath(url)}: ${message}\n${remedy}`), { code });
   }
 });

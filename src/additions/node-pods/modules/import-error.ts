@@ -2,7 +2,7 @@
 
 export type ImportError = Error & { readonly code: string };
 
-export const omittedPackageRemedy =
+const omittedPackageRemedy =
   'The image lacks it: move the package to dependencies, and let the Dockerfile install or copy node_modules';
 
 export function omittedPackageError(name: string, importer: string, kind: 'import' | 'require'): ImportError {

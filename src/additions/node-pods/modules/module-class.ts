@@ -145,9 +145,9 @@ export class OwnModule {
       createRequire: (location: string | URL) => this.requireOf(this.#moduleAt(location)),
       runMain: (path = process.argv[1] ?? '') => this.#load(resolvePath(path), null),
       register: ignoreHooks,
-      ...('registerHooks' in RealModule && { registerHooks: ignoreHooks }),
+      registerHooks: ignoreHooks,
       // The real one would write to the machine. 3 means that it is disabled.
-      ...('enableCompileCache' in RealModule && { enableCompileCache: () => ({ status: 3 }) }),
+      enableCompileCache: () => ({ status: 3 }),
     });
   }
 

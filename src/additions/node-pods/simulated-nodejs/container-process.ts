@@ -290,7 +290,7 @@ function defineOwnStorage(global: typeof globalThis, threads: () => object | und
   };
   for (const [name, get] of Object.entries(own)) {
     const set = (value: unknown): unknown => Object.defineProperty(global, name, { value, writable: true });
-    if (name in globalThis) Object.defineProperty(global, name, { get, set, configurable: true });
+    Object.defineProperty(global, name, { get, set, configurable: true });
   }
 }
 

@@ -87,7 +87,7 @@ export function simulateMachineValues(): readonly Restore[] {
   return [
     inPod(performance, 'eventLoopUtilization', () => eventLoopUtilization),
     inPod(performance, 'nodeTiming', (real) => zeroed((real as PerformanceEntry).toJSON())),
-    ...('navigator' in globalThis ? [inPod(Reflect.get(globalThis, 'navigator'), 'hardwareConcurrency', () => 1)] : []),
+    inPod(navigator, 'hardwareConcurrency', () => 1),
   ];
 }
 

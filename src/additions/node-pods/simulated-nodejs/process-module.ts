@@ -34,7 +34,7 @@ export function processModule(parts: ContainerParts, builtIn: SimulatedProcess['
   const own = {
     ...machine.processValues,
     ...files.user.processMembers(),
-    ...('execve' in realProcess && refusals(['execve'], 'process.execve', inAnotherPod)),
+    ...refusals(['execve'], 'process.execve', inAnotherPod),
     ...errorCapture(parts.process),
     [Symbol.toStringTag]: 'process',
     report: machine.diagnosticReport(),

@@ -72,7 +72,6 @@ export function confineFiles(paths: PodPaths): void {
     redirectMember(fs, name, name, 'callback');
     redirectMember(fs, `${name}Sync`, name, 'sync');
   }
-  if (!('glob' in fs)) return;
   const { glob, globSync, iterate } = globFunctions(fs, setImmediate);
   const replaceIn = (holder: object, key: string, call: unknown): unknown =>
     replace(holder as Record<string, unknown>, key, call);

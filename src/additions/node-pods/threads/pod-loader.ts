@@ -7,20 +7,9 @@ import type { ProjectPlace } from '../../../kubernetes/ports/container-thread.ts
 import { type InternalModule, requireInternals } from '../../../platform/nodejs/internals.ts';
 import { asLoader } from '../../../platform/nodejs/loader-reads.ts';
 import { replace } from '../../../platform/nodejs/patch.ts';
-import { omittedPackageError, omittedPackageRemedy } from '../modules/import-error.ts';
+import { omittedPackageError } from '../modules/import-error.ts';
 import { omittedPackageOf } from '../projects/omitted-paths.ts';
 import type { PodPaths } from './pod-paths.ts';
-
-interface ResolveContext {
-  readonly conditions: Iterable<string>;
-  readonly parentURL: string | undefined;
-}
-
-type Resolve = (specifier: string, context: ResolveContext) => { readonly url: string };
-
-interface WithHooks {
-  registerHooks?(hooks: { resolve(specifier: string, context: ResolveContext, next: Resolve): unknown }): void;
-}
 
 const relativeForm = /^\.\.?(?:[/\\]|$)/;
 
@@ -53,9 +42,7 @@ export function loadFromVolumes(paths: PodPaths, place: ProjectPlace | null): vo
     const found = resolveFilename(asked, requirer, isMain, folders ? { ...options, paths: folders } : options);
     return refuseOmitted(found, parent?.filename ?? from, 'require');
   });
-  // Before Node.js 22.15, hooks for `import` need a further thread for each container.
-  if (!('registerHooks' in Module)) registerOmissions(place?.omissions?.packages ?? []);
-  (Module as WithHooks).registerHooks?.({
+  Module.registerHooks({
     resolve(specifier, context, next) {
       if ([...context.conditions].includes('require') || !context.parentURL?.startsWith('file:'))
         return next(specifier, context);
@@ -69,22 +56,6 @@ export function loadFromVolumes(paths: PodPaths, place: ProjectPlace | null): vo
       return found;
     },
   });
-}
-
-/** Only an image that lacks packages pays for that thread. Its hook cannot import a file of this package. */
-function registerOmissions(folders: readonly string[]): void {
-  if (folders.length === 0) return;
-  const source = `let omitted, remedy;
-    export const initialize = (data) => void ([omitted, remedy] = data);
-    export async function resolve(specifier, context, next) {
-      const found = await next(specifier, context);
-      const [folder, name] = /^.*[/]node_modules[/]((?:@[^/]+[/])?[^/]+)/.exec(found.url) ?? [];
-      if (!omitted.has(folder)) return found;
-      const message = "Cannot find package '" + name + "' imported from " + context.parentURL + remedy;
-      throw Object.assign(new Error(message), { code: 'ERR_MODULE_NOT_FOUND' });
-    }`;
-  const data = [new Set(folders.map((folder) => pathToFileURL(folder).href)), `\n${omittedPackageRemedy}`];
-  Module.register(`data:text/javascript,${encodeURIComponent(source)}`, { data });
 }
 
 function moved(url: URL, move: (path: string) => string): string {

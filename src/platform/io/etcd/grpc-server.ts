@@ -128,7 +128,7 @@ export class GrpcServer {
   #connected(socket: Socket, peer: Peer, command: ListenCommand): void {
     this.#lastConnection += 1;
     const connection = { id: this.#lastConnection, peer, gate: new RequestGate(activeRequestsMax) };
-    const server = createSessionServer(this.#transport.timers).on('session', (session) => {
+    const server = createSessionServer().on('session', (session) => {
       this.#sessions.add(session);
       session.on('close', () => this.#sessions.delete(session));
       session.on('stream', (stream, headers) => this.#serve(stream, headers, connection, command));

@@ -14,8 +14,8 @@ import { checkCertificate, failureText } from './webhook-failures.ts';
 const idleMs = 90_000;
 
 /**
- * Returns an agent that keeps connections for later requests. It also checks the host names in certificates. From
- * Node.js 22 on, a request with its own check would always get a new connection.
+ * Returns an agent that keeps connections for later requests. It also checks the host names in certificates, because
+ * a request with its own check would always get a new connection.
  */
 export function keepingAgent(): Agent {
   return new Agent({ keepAlive: true, timeout: idleMs, checkServerIdentity: checkCertificate });

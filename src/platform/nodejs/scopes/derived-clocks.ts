@@ -65,6 +65,7 @@ export function simulateDerivedClocks(): readonly Restore[] {
 
 function simulateTemporal(): readonly Restore[] {
   const { Temporal } = globalThis as { readonly Temporal?: TemporalApi };
+  // Node.js can be built without it.
   if (Temporal === undefined) return [];
   const instant = (): Instant => Temporal.Instant.fromEpochMilliseconds(Date.now());
   const timeZoneId = (): string => Intl.DateTimeFormat().resolvedOptions().timeZone;

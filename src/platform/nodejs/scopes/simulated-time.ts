@@ -60,7 +60,6 @@ export function simulateTime(): readonly Restore[] {
     ...routeAll(timers, ofCallbacks),
     ...routeAll(timerPromises, ofPromises),
     ...routeAll(RealDate.prototype, { constructor: SimulatedDate }),
-    nameDates(),
     ...routeAll(process, { hrtime: simulatedHrtime }),
     ...Object.entries(calling(timerScheduler(startTimer))).map(([name, call]) =>
       patch(timerPromises.scheduler, name, call),
@@ -72,13 +71,6 @@ export function simulateTime(): readonly Restore[] {
     patch(process, 'uptime', ({ now }) => now().monotonicMs / 1_000),
     patch(AbortSignal, 'timeout', timeoutSignal),
   ];
-}
-
-/** `util.inspect` of Node.js 20 skips a `constructor` that is a getter. Without another, a date shows as `{}`. */
-function nameDates(): Restore {
-  const parent = Object.create(Object.prototype, { constructor: { value: RealDate, writable: true } });
-  Object.setPrototypeOf(RealDate.prototype, parent);
-  return () => void Object.setPrototypeOf(RealDate.prototype, Object.prototype);
 }
 
 function calling(functions: Readonly<Record<string, (...args: unknown[]) => unknown>>): Record<string, Simulate> {

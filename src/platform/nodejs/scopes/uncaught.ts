@@ -8,14 +8,7 @@ import { route } from './scoped-patch.ts';
 import type { Callback } from './timer-functions.ts';
 
 /** Routes uncaught errors to their scopes. Call the returned function when scoped code can no longer fail. */
-export const followScopes = whileUsed(() => {
-  const restore = route(process, 'emit', emitting);
-  return () => {
-    restore();
-    // Node.js 20 runs promises more slowly while it follows scopes.
-    scopes.disable();
-  };
-});
+export const followScopes = whileUsed(() => route(process, 'emit', emitting));
 
 /** Routes `process.exit` to the scope of its caller. A simulation has its own patch for that. */
 const guardExit = whileUsed(() => {

@@ -28,6 +28,7 @@ const tables = new WeakMap<object, Map<string, LockRequest[]>>();
 
 export function simulateWebLocks(): readonly Restore[] {
   const locks = (globalThis as { readonly navigator?: { readonly locks?: object } }).navigator?.locks;
+  // A test environment such as happy-dom has its own navigator.
   if (locks === undefined) return [];
   return [
     patch(locks, 'request', (simulated, args, real) => {

@@ -15,10 +15,7 @@ const headBytes = 9;
 const typeAt = 3;
 const dataType = 0;
 const headersType = 1;
-const resetType = 3;
 const continuationType = 9;
-/** RFC 9113 §5.5: a receiver discards frames of a type that it does not know. */
-const unknownType = 0xf0;
 
 export class Http2Cutter {
   /** Bytes left of the preface or of a frame's payload. */
@@ -28,22 +25,13 @@ export class Http2Cutter {
   #payloadBytes = 0;
   /** The last frame opens a stream, or continues the headers that do. */
   #isOpening = false;
-  #isReset = false;
-  /** The last four bytes of a head, which end as its stream identifier. */
-  #streamId = 0;
-  readonly #onReset: ((streamId: number) => void) | undefined;
-
-  /** With `onReset`, each RST_STREAM frame is reported to it, and changed in place so that the session discards it. */
-  constructor(onReset?: (streamId: number) => void) {
-    this.#onReset = onReset;
-  }
 
   /** Passes `chunk` to `take` in one or more pieces, in order. The pieces are views of it. */
   cut(chunk: Uint8Array, take: (piece: Uint8Array) => void): void {
     let from = 0;
     // Headers that began in an earlier chunk open their stream in this one.
     let opensStream = this.#isOpening && (this.#payloadLeft > 0 || this.#headRead > typeAt);
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       if (this.#payloadLeft > 0) {
         const skipped = Math.min(this.#payloadLeft, chunk.length - at);
         this.#payloadLeft -= skipped;
@@ -53,8 +41,6 @@ export class Http2Cutter {
       const type = this.#readHead(chunk[at] as number);
       at += 1;
       if (type === null) continue;
-      this.#isReset = type === resetType && this.#onReset !== undefined;
-      if (this.#isReset) chunk[at - 1] = unknownType;
       this.#isOpening = type === headersType || type === continuationType;
       if (this.#isOpening) opensStream = true;
       if (type !== dataType || !opensStream) continue;
@@ -72,9 +58,7 @@ export class Http2Cutter {
     const at = this.#headRead;
     this.#headRead += 1;
     if (at < typeAt) this.#payloadBytes = this.#payloadBytes * 256 + byte;
-    this.#streamId = ((this.#streamId << 8) | byte) & 0x7f_ff_ff_ff;
     if (this.#headRead === headBytes) {
-      if (this.#isReset) this.#onReset?.(this.#streamId);
       this.#payloadLeft = this.#payloadBytes;
       this.#payloadBytes = 0;
       this.#headRead = 0;

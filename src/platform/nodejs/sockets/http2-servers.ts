@@ -18,7 +18,7 @@ type Listener = (...args: unknown[]) => void;
 /**
  * Protects the sessions of a server against the end of its thread. Must be called before the server gets connections.
  */
-export function readInPieces<S extends Server>(server: S, describe = describeAs, onReset?: (id: number) => void): S {
+export function readInPieces<S extends Server>(server: S, describe = describeAs): S {
   const event = 'setSecureContext' in server ? 'secureConnection' : 'connection';
   // The listener of Node.js that creates a session for a connection.
   const accept = must(server.listeners(event)[0], 'a server of HTTP/2 takes connections') as Listener;
@@ -32,7 +32,7 @@ export function readInPieces<S extends Server>(server: S, describe = describeAs,
     // Node.js does this for the sockets that it reads itself. Otherwise each small reply can take 40 ms.
     socket.setNoDelay(true);
     server.prependOnceListener('session', (session) => describe(session, socket));
-    accept.call(server, new PieceSocket(socket, new Http2Cutter(onReset)));
+    accept.call(server, new PieceSocket(socket, new Http2Cutter()));
   });
   return server;
 }

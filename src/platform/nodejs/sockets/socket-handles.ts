@@ -36,7 +36,6 @@ export interface TcpHandle extends BoundHandle {
   readonly bytesRead: number;
   readonly bytesWritten: number;
   reset(...args: unknown[]): unknown;
-  /** Node.js 20 neither passes nor reads the last two. */
   setKeepAlive(isOn: boolean, idleSeconds: number, intervalSeconds?: number, probes?: number): number;
   /** Sets `TCP_USER_TIMEOUT`. Only the handles of a simulation can. */
   setUserTimeout?(timeoutMs: number): void;

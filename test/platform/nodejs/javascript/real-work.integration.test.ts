@@ -69,7 +69,7 @@ test('a workload that uses a socket from before the test is undecided', async ()
   expect(verdict).toMatchObject({ outcome: 'unknown', warning: expect.stringContaining('calls write') });
 });
 
-test.runIf(globalThis.navigator?.locks)('Web Locks work as in Node.js, and end with their thread or run', async () => {
+test('Web Locks work as in Node.js, and end with their thread or run', async () => {
   const { cluster, actor } = await start();
   expect(await actor.ask('useLocks')).toEqual(await useLocks());
   const rival = await cluster.spawn('rival', module);

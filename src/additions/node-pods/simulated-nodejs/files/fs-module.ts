@@ -76,11 +76,9 @@ export function fsModule(calls: FsCalls, timing: FsTiming): typeof fs {
   const { cp, cpSync } = copyFunctions(own, timing.wait);
   Object.assign(module, { cp: withCallback('cp', cp), cpSync, _toUnixTimestamp: secondsOf });
   promises['cp'] = async (...args: unknown[]) => cp(...args);
-  if ('glob' in fs) {
-    const { glob, globSync, iterate } = globFunctions(own, timing.wait);
-    Object.assign(module, { glob: withCallback('glob', glob as AsyncCall), globSync });
-    promises['glob'] = iterate;
-  }
+  const { glob, globSync, iterate } = globFunctions(own, timing.wait);
+  Object.assign(module, { glob: withCallback('glob', glob as AsyncCall), globSync });
+  promises['glob'] = iterate;
   return Object.assign(own, { promises }, existence(calls), streamsOf(own), watchFunctions(own, beforeRemoval));
 }
 

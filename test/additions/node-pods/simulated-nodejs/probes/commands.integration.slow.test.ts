@@ -1,7 +1,6 @@
 /** The command of a mapped image does the same in a pod as in its project on plain Node.js, which is the judge. */
 import { execFile } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs';
-import Module from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -221,7 +220,7 @@ describe.each([
     expect(await run({ container: { ...node('settings.js'), workingDir: '/settings' } })).toBe('');
   });
 
-  test.runIf(isSimulated || 'registerHooks' in Module)('an import statement finds a volume', async () => {
+  test('an import statement finds a volume', async () => {
     expect(await run({ container: node('static.mjs') })).toBe('81\n');
   });
 

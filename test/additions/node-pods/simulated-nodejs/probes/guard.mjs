@@ -1,2 +1,1 @@
-// Node.js 20 has no such property.
-if (import.meta.main !== false) console.log('starts');
+if (import.meta.main) console.log('starts');

@@ -95,7 +95,7 @@ test('calls that would reach the machine or the objects of the cluster are refus
     "process.binding('fs').existsSync('.')",
     'process.report.writeReport()',
     "Object.defineProperty(Object.prototype, 'type', { get() {} })",
-    ...('sessionStorage' in globalThis ? ["sessionStorage.setItem('lamp', 'on')"] : []),
+    "sessionStorage.setItem('lamp', 'on')",
   ];
   const program = calls.map((call) => `try { ${call} } catch ({ code }) { console.log(code) }`).join('\n');
   expect(await logsOf(program)).toEqual([calls.map(() => 'ERR_NOT_SIMULATED').join('\n')]);
