@@ -6,10 +6,11 @@
  * master. So a note tells the most CPU time that the first master itself had during one probe.
  */
 import { get } from 'node:https';
+import type { Worker } from 'node:worker_threads';
 import { Cluster } from '../src/index.ts';
 import { definition, fields } from './large-objects.ts';
 import type { Figure } from './statistics.ts';
-import { followWorkers, type MeasurableWorker } from './threads.ts';
+import { followWorkers } from './threads.ts';
 
 const definitions = 200;
 const objects = 10_000;
@@ -36,7 +37,7 @@ function read({ access }: Cluster, path: string, accept = 'application/json'): P
 /** A wait counts at most with the CPU time that the process had in it, so that other programs do not add to it. */
 async function longestWait(
   cluster: Cluster,
-  master: MeasurableWorker | undefined,
+  master: Worker | undefined,
   name: string,
   work: () => Promise<unknown>,
 ): Promise<Figure> {
@@ -60,8 +61,8 @@ async function longestWait(
   return { name, value: longestMs, unit: 'ms', ...(ownMs > 0 ? { note: `${ownMs.toFixed(0)} ms of the master` } : {}) };
 }
 
-async function processorMsOfThread(worker: MeasurableWorker | undefined): Promise<number> {
-  const { user = 0, system = 0 } = (await worker?.cpuUsage?.()) ?? {};
+async function processorMsOfThread(worker: Worker | undefined): Promise<number> {
+  const { user = 0, system = 0 } = (await worker?.cpuUsage()) ?? {};
   return (user + system) / 1_000;
 }
 

@@ -8,7 +8,7 @@ import { Clients } from '../test/support/cases/loads/clients.ts';
 
 const pauseMs = 10;
 const lines = createInterface(process.stdin)[Symbol.asyncIterator]();
-const writers = new Clients(JSON.parse((await lines.next()).value)).writers();
+const writers = new Clients(JSON.parse((await lines.next()).value ?? '')).writers();
 for (const write of writers) await write();
 process.stdout.write('connected\n');
 const state = { isOver: false, longestMs: 0 };

@@ -109,7 +109,7 @@ interface Export {
 function withExports<Result>(read: (checker: Checker, exported: readonly Export[]) => Result): Result {
   const api = new API({ cwd: process.cwd() });
   try {
-    const [project] = api.updateSnapshot({ openProjects: [resolve('tsconfig.build.json')] }).getProjects();
+    const [project] = api.createSnapshot({ openProjects: [resolve('tsconfig.build.json')] }).getProjects();
     if (project === undefined) throw new Error('tsconfig.build.json cannot be read');
     const { checker, program } = project;
     const exported = Object.entries(entryPoints).flatMap(([entry, file]) => {

@@ -1,5 +1,5 @@
 /** Compares base64 with the implementation of the platform. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { base64ByteLength, decodeBase64, encodeBase64 } from '../../src/base/base64.ts';
 import { decodeBase64UrlBytes, encodeBase64Url } from '../../src/base/base64-url.ts';

@@ -2,7 +2,7 @@
  * The reader returns what the writer has written. Only the shortest encoding is valid, and damaged input never causes
  * an exception.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ByteReader } from '../../src/base/byte-reader.ts';
 import { ByteWriter } from '../../src/base/byte-writer.ts';

@@ -2,7 +2,7 @@
  * CRC-32C agrees with its published check values and with its definition, bit by bit. The trace hash depends on the
  * bytes, not on their position in memory.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { utf8 } from '../../src/base/bytes.ts';
 import { crc32c, RunningHash } from '../../src/base/hash.ts';

@@ -1,5 +1,5 @@
 /** A heap returns its items in order, for any sequence of pushes and pops. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Heap } from '../../src/base/heap.ts';
 

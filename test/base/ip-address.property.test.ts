@@ -1,6 +1,6 @@
 /** Compares the parser of IP addresses with those of Node.js. */
 import { isIP } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { formatIpAddress, parseIpAddress } from '../../src/base/ip-address.ts';
 

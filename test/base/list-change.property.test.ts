@@ -1,5 +1,5 @@
 /** A copy of a list follows its changes, and a change has only the items that differ. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { changeBetween, withChange } from '../../src/base/list-change.ts';
 import { numbersBelow } from '../support/work-growth.ts';

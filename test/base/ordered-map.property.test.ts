@@ -1,5 +1,5 @@
 /** The ordered map behaves like a sorted list of entries, for any sequence of calls. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { OrderedMap } from '../../src/base/ordered-map.ts';
 import { Random } from '../../src/base/random.ts';

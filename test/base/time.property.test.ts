@@ -1,5 +1,5 @@
 /** Compares the date formats of Kubernetes with the implementation of the platform. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { WallMs } from '../../src/base/brand.ts';
 import { isPlainTimestamp, timestampSeconds } from '../../src/base/time.ts';

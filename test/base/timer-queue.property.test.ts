@@ -1,5 +1,5 @@
 /** Compares the queue of deadlines with a sorted list, when most deadlines are cancelled before they are due. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { MonotonicMs } from '../../src/base/brand.ts';
 import { TimerQueue } from '../../src/base/timer-queue.ts';

@@ -1,5 +1,5 @@
 /** The messages at the control address: valid commands, and errors that say what was expected. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseDurationMs } from '../../src/base/duration.ts';
 import { type ControlCommand, parseControlCommand } from '../../src/cli/core/control.ts';

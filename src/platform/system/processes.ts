@@ -1,5 +1,5 @@
 /** Starts the programs of users, and ends them with all their processes. */
-import { type ChildProcess, type SpawnOptions, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, type SpawnOptions, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { spawn as crossSpawn } from 'cross-spawn';
 import { system } from './system.ts';

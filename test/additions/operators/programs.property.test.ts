@@ -1,5 +1,5 @@
 /** Faults of programs are found again by their text, and equal ends of runs never differ. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { comparisonWith } from '../../../src/additions/operators/core/end-state.ts';
 import { ObjectHistory, objectsAfter } from '../../../src/additions/operators/core/object-history.ts';

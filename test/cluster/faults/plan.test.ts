@@ -3,7 +3,7 @@
  * faults.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { faultPlanSchemaText } from '../../../scripts/limits.ts';
 import { repositoryText } from '../../../scripts/repository-text.ts';

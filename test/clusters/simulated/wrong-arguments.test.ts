@@ -2,7 +2,7 @@
  * Programs in JavaScript can pass anything. Each public method answers wrong arguments with an error that describes
  * them, and no actor of the cluster ends.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Observable } from 'rxjs';
 import { expect, test } from 'vitest';
 import { apiCalls } from '../../../src/cluster/api/api-calls.ts';

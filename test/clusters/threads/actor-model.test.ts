@@ -1,6 +1,6 @@
 /** Payloads, crashes, lifecycle, mailboxes, streams and children of spawned actors, on threads and in simulation. */
 import { deepStrictEqual } from 'node:assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { filter, firstValueFrom, lastValueFrom, take, toArray } from 'rxjs';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { Cluster } from '../../../src/index.ts';

@@ -2,7 +2,7 @@
  * A watch from any revision and with any selector changes the list at that revision to the current one. The pages of a
  * list form the whole list.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Harness, type Tree } from './harness.ts';
 import { carryOut, identity, listed, selectors, step } from './model.ts';

@@ -2,7 +2,7 @@
  * Generates HTTP requests that are almost correct: good paths with wrong ends, good headers with wrong values, and
  * bodies in the wrong format.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { concatBytes, utf8 } from '../../../src/base/bytes.ts';
 import { jsonText } from '../../../src/kubernetes/api/json/json-text.ts';
 import type { HttpRequest } from '../../../src/kubernetes/ports/listener-port.ts';

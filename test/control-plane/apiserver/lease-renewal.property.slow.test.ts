@@ -1,5 +1,5 @@
 /** The short path for the heartbeat of a kubelet gives the same bytes and refusals as the long one. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { utf8Text } from '../../../src/base/bytes.ts';
 import { KindStrategy } from '../../../src/kubernetes/kinds/strategy.ts';

@@ -1,5 +1,5 @@
 /** Random writes to ConfigMaps in two namespaces, and the resulting history from the view of a client. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { configMap, type Harness, resourceRequest, type Tree } from './harness.ts';
 
 export interface Step {

@@ -1,5 +1,5 @@
 /** The short path for the Events of the cluster's components gives the same bytes and refusals as the long one. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import type { WallMs } from '../../../src/base/brand.ts';
 import { utf8Text } from '../../../src/base/bytes.ts';

@@ -1,7 +1,7 @@
 /**
  * The index of permissions gives the same result as a scan of all bindings, after any writes, changes and deletions.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { utf8 } from '../../../src/base/bytes.ts';
 import { type Asker, RbacAuthorizer } from '../../../src/control-plane/apiserver/access/rbac/rbac-authorizer.ts';

@@ -2,7 +2,7 @@
  * Every response to a request is an object, a list or a Status, and never an internal error. The requests are made from
  * valid objects with one or two changes, so that they reach as many handlers as possible.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { utf8 } from '../../../src/base/bytes.ts';
 import { translateRequest } from '../../../src/control-plane/apiserver/requests/gateway/translate.ts';

@@ -2,7 +2,7 @@
  * One valid object of each kind that has a behaviour, and functions that damage it. Requests that are almost correct
  * find most defects.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Tree } from './harness.ts';
 
 export interface Seed {

@@ -2,7 +2,7 @@
  * Compares fast operations on JSON texts with parsing and printing: inserting the resourceVersion, removing the managed
  * fields, returning only the metadata, and reading one field.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { utf8, utf8Text } from '../../../src/base/bytes.ts';
 import {

@@ -4,7 +4,7 @@
  * to the pure cores, and a whole scene of them runs in a simulated cluster. `BOUNDARY_TIMES=N` runs N times as many.
  */
 import { Worker } from 'node:worker_threads';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { controllerNames } from '../../../src/control-plane/controllers/names.ts';
 import { SceneCluster } from './scene.ts';

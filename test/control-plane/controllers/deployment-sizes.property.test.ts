@@ -2,7 +2,7 @@
  * The sizes that a Deployment gives its ReplicaSets, for any sizes, statuses and annotations: the assertions in
  * sizes.ts hold, and an update completes.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   allOf,

@@ -1,5 +1,5 @@
 /** The endpoints of a Service, and the minimum number of writes to update its slices. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { endpointSliceController } from '../../../src/control-plane/controllers/endpointslice/controller.ts';
 import { portsOf } from '../../../src/control-plane/controllers/endpointslice/endpoints.ts';

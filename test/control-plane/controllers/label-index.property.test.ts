@@ -1,5 +1,5 @@
 /** The label indexes find what a scan of the namespace finds, and read little else. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import {
   byLabels,

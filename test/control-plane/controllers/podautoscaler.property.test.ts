@@ -2,7 +2,7 @@
  * An autoscaler whose metrics come from an adapter of the user and whose target is a custom resource. Both can return
  * any number. The autoscaler always sets an integer within its limits.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { podAutoscalerController } from '../../../src/control-plane/controllers/podautoscaler/controller.ts';
 import { AutoscalerMemory } from '../../../src/control-plane/controllers/podautoscaler/memory.ts';

@@ -1,5 +1,5 @@
 /** The autoscaler: the proposals of metrics, the limits of changes, and its conditions. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { MonotonicMs, WallMs } from '../../../src/base/brand.ts';
 import { timestampSeconds } from '../../../src/base/time.ts';

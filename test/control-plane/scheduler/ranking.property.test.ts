@@ -1,5 +1,5 @@
 /** The ranking of nodes and preemptions does not depend on the order in which they are listed. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { MonotonicMs } from '../../../src/base/brand.ts';
 import { Random } from '../../../src/base/random.ts';

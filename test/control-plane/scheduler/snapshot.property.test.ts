@@ -3,7 +3,7 @@
  * the results of a scan. Decisions never exceed the resources of a node, and never preempt pods of equal or higher
  * priority.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { MonotonicMs } from '../../../src/base/brand.ts';
 import { Random } from '../../../src/base/random.ts';

@@ -2,7 +2,7 @@
  * Files mean what kubectl reads in them: seeded documents, and what kubectl makes of them without a cluster. The file
  * is read by `label --local`, which prints all fields of each object.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseManifest } from '../../../src/cluster/options/manifest.ts';
 import { textOfProgram } from '../../../src/kubernetes/api/json/json-for-programs.ts';

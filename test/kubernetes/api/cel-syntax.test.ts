@@ -1,5 +1,5 @@
 /** The syntax of expressions by the grammar of cel-go, and the positions in its errors. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { compileExpression } from '../../../src/kubernetes/api/cel/compile.ts';
 import { jsonOf } from '../../../src/kubernetes/api/cel/objects.ts';

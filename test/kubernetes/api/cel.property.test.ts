@@ -2,7 +2,7 @@
  * Every function returns a value or an EvaluationError, for any arguments. No rule of a user can cause another
  * exception.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { compileExpression } from '../../../src/kubernetes/api/cel/compile.ts';
 import { functionNames, overloadsOf } from '../../../src/kubernetes/api/cel/functions.ts';

@@ -1,5 +1,5 @@
 /** Errors in JSON with the messages of Go, and duplicate fields. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { scanJson } from '../../../src/kubernetes/api/json/json-scan.ts';
 

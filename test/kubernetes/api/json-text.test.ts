@@ -1,5 +1,5 @@
 /** JSON with 64-bit integers. Parsing and formatting do not round them. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { utf8 } from '../../../src/base/bytes.ts';
 import { parseBody } from '../../../src/kubernetes/api/body.ts';

@@ -2,7 +2,7 @@
  * Field ownership: the laws of sets, and of server-side apply for random objects of a type with all forms of lists and
  * maps.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { equalJson, type Json, type JsonObject } from '../../../src/kubernetes/api/json/json.ts';
 import { type Applied, applyConfiguration } from '../../../src/kubernetes/api/managed-fields/apply.ts';

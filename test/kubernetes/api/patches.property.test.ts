@@ -3,7 +3,7 @@
  * nothing.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { cloneJson, equalJson, type Json, type JsonObject } from '../../../src/kubernetes/api/json/json.ts';
 import { applyJsonPatch } from '../../../src/kubernetes/api/patch/json-patch.ts';

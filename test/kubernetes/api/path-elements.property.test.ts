@@ -1,5 +1,5 @@
 /** Items with plain names are written and ordered without JSON. The result must be the same as with it. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { compareElements, itemElement } from '../../../src/kubernetes/api/managed-fields/path-element.ts';
 import type { ListShape } from '../../../src/kubernetes/api/managed-fields/type-shape.ts';

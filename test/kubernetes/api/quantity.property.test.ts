@@ -1,5 +1,5 @@
 /** Compares quantities with exact rational arithmetic. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { must } from '../../../src/base/assert.ts';
 import {

@@ -1,7 +1,7 @@
 /**
  * Selectors can be formatted and parsed again, and the matcher agrees with a simple implementation of the definition.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   formatFieldSelector,

@@ -2,7 +2,7 @@
  * Kubeconfig files as users write them: with comments, anchors, several clusters and other line ends. A cluster that is
  * added and removed again leaves no trace, and everything else keeps its bytes.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { JsonObject } from '../../../src/kubernetes/api/json/json.ts';
 import { readDocument } from '../../../src/kubernetes/api/yaml/read-document.ts';

@@ -1,5 +1,5 @@
 /** Paths and queries can be formatted and parsed again, for any names. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ResourceRequestInfo } from '../../../src/kubernetes/api/request.ts';
 import { StatusError } from '../../../src/kubernetes/api/status.ts';

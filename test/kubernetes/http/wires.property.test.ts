@@ -2,7 +2,7 @@
  * Compares wires with the framing of a client. The result does not depend on how the bytes are split, and no bytes
  * cause an exception.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { concatBytes, utf8, utf8Text } from '../../../src/base/bytes.ts';
 import { ChannelCommandWire, ChannelForwardWire } from '../../../src/kubernetes/http/channel-wire.ts';

@@ -1,5 +1,5 @@
 /** Informers of a thread share equal objects, and the equal parts of similar ones. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { utf8 } from '../../../src/base/bytes.ts';
 import { freezeJson } from '../../../src/kubernetes/api/json/json.ts';

@@ -1,5 +1,5 @@
 /** Compares a work queue with its short specification, for any sequence of calls. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { MonotonicMs } from '../../../src/base/brand.ts';
 import { Random } from '../../../src/base/random.ts';

@@ -2,7 +2,7 @@
  * Protobuf bodies are equivalent to JSON. Random objects of every kind are encoded with the same table and decoded to
  * the same tree. All other bodies are refused with 400, never with an exception.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { must } from '../../../src/base/assert.ts';
 import { apiVersionOf } from '../../../src/kubernetes/api/group-version.ts';

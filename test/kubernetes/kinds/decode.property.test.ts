@@ -1,5 +1,5 @@
 /** Decoding and setting defaults are idempotent. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { must } from '../../../src/base/assert.ts';
 import { cloneJson, freezeJson, type Json, type JsonObject, setField } from '../../../src/kubernetes/api/json/json.ts';

@@ -1,6 +1,6 @@
 /** Every CustomResourceDefinition is either accepted or refused with errors. Accepted ones work. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { atOnce } from '../../../src/base/slices.ts';
 import { cloneJson, type Json, type JsonObject } from '../../../src/kubernetes/api/json/json.ts';

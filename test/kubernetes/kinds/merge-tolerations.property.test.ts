@@ -2,7 +2,7 @@
  * Merged tolerations tolerate every taint that one of the two lists tolerates, for the same time, and contain no
  * duplicates.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { covers, mergeTolerations } from '../../../src/kubernetes/kinds/pod/merge-tolerations.ts';
 import type { Taint, Toleration } from '../../../src/kubernetes/kinds/pod/scheduling-types.ts';

@@ -1,5 +1,5 @@
 /** Properties of pruning and defaults for random schemas and values. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { cloneJson, isJsonObject, type Json, type JsonObject } from '../../../src/kubernetes/api/json/json.ts';
 import { applyDefaults } from '../../../src/kubernetes/kinds/structural/default.ts';

@@ -3,7 +3,7 @@
  * ones that are made from a sequential run by extending its operations in time, which must be accepted; and the same
  * with one false response.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkLinearizable } from '../../../src/lab/checks/core/linearizability/checker.ts';
 import {

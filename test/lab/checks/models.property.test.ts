@@ -1,5 +1,5 @@
 /** The check of a user's model agrees with one that tries every order, and says what is wrong with a bad model. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
 import {

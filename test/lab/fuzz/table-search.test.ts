@@ -1,5 +1,5 @@
 /** The trials that the search draws from its table, for places that runs are said to have shown. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
 import { faultNames } from '../../../src/cluster/faults/core/kinds.ts';

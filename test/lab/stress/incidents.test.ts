@@ -1,5 +1,5 @@
 /** The rule that each incident needs a fault that explains it, or an allowance. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { explain, type Incident } from '../../../src/lab/stress/core/incidents.ts';
 

@@ -3,7 +3,7 @@
  * of this test is hostile: responses fail at random or never arrive, and containers exit, disappear and are listed at
  * any time.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { MonotonicMs, WallMs } from '../../../src/base/brand.ts';
 import type { ContainerStatus, Pod, PodStatus } from '../../../src/kubernetes/kinds/pod/types.ts';

@@ -2,7 +2,7 @@
  * The victims of preemption on any node: there are enough of them, not more than needed, and they have the lowest
  * possible priority.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { qosClassOf } from '../../../src/kubernetes/kinds/pod/qos.ts';
 import { podRequests } from '../../../src/kubernetes/kinds/pod/requests.ts';

@@ -3,7 +3,7 @@
  * applied to a pod. It matches the version of the pod for which it was chosen, that version is not older than the last
  * write, and the delay of the stage is over.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { MonotonicMs, WallMs } from '../../../src/base/brand.ts';
 import { Random } from '../../../src/base/random.ts';

@@ -2,7 +2,7 @@
  * Parsing, selecting and rendering any stage for any object always returns a value. Bad input gives a message, never an
  * exception.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { WallMs } from '../../../src/base/brand.ts';
 import { goDuration, parseGoDuration } from '../../../src/base/go-duration.ts';

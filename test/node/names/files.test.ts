@@ -1,5 +1,5 @@
 /** The files by which machines and pods resolve names. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { HostsFile } from '../../../src/node/names/hosts-file.ts';
 import { formatResolverFile, namesToTry, parseResolverFile } from '../../../src/node/names/resolver-file.ts';

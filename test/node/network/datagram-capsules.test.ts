@@ -1,5 +1,5 @@
 /** Datagrams as capsules in a stream that is cut at any place. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { CapsuleReader, datagramCapsule } from '../../../src/node/network/datagram-capsules.ts';
 

@@ -2,7 +2,7 @@
  * Changes of Services and EndpointSlices in any order. A client that follows the changes gets the same routes as one
  * that reads the current state.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
 import { equalJson } from '../../../src/kubernetes/api/json/json.ts';

@@ -2,7 +2,7 @@
  * Parsing and rendering any template with any data soon ends with a string or an error. Texts without actions are not
  * changed.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { templateOutputMax } from '../../../src/node/template/limits.ts';
 import { parseTemplate } from '../../../src/node/template/template.ts';

@@ -1,6 +1,6 @@
 /** No path of a container leads out of its root, whatever it means to the machine. */
 import { join, win32 } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ContainerPath, machinePathOf } from '../../../src/platform/system/container-path.ts';
 import { escapedForWindows, unescapedFromWindows } from '../../../src/platform/system/file-names.ts';

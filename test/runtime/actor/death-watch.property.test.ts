@@ -1,5 +1,5 @@
 /** Whatever a link loses, a watcher ends up with the true status, and hears of the death of each incarnation it knew. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { livenessPingMs } from '../../../src/runtime/actor/limits.ts';
 import { nothing, startPair } from '../host/scripted-actor.ts';

@@ -1,6 +1,6 @@
 /** The payloads of spawned actors, judged by structuredClone, through the codec of threads and the copier. */
 import { deepStrictEqual } from 'node:assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decodePayload, encodePayload } from '../../../src/runtime/actor/payloads.ts';
 import { decodeBatch, encodeEnvelope } from '../../../src/runtime/host/delivery/codec.ts';

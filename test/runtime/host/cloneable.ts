@@ -1,5 +1,5 @@
 /** Values that structuredClone accepts, and a way to compare them that sees shared and circular references. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const awkward = fc.constantFrom('$clone', 'value', '__proto__', 'constructor', 'toJSON', 'hasOwnProperty', 'type', '7');
 const units = fc.constantFrom('a', 'é', '\ud83d', '\ude00', '\ufeff', '\0', 'x'.repeat(70));

@@ -1,5 +1,5 @@
 /** A message that is copied within a heap arrives as one that is encoded between threads. The codec is the model. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { encodedLength, throughCodec } from '../../../src/runtime/host/delivery/codec.ts';
 import { Copier } from '../../../src/runtime/host/delivery/copier.ts';

@@ -1,5 +1,5 @@
 /** With many fault rules, a message reads only those that can apply to it. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
 import { partitionRules } from '../../../src/cluster/fabric/partitions.ts';

@@ -1,5 +1,5 @@
 /** The interval index finds exactly the ranges that contain a key, after any sequence of additions and removals. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { IntervalIndex } from '../../../src/store/mvcc/interval-index.ts';
 import { containsKey, isSingleKey, type KeyRange, prefixRange, singleKey } from '../../../src/store/mvcc/key-range.ts';

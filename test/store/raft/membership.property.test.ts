@@ -1,5 +1,5 @@
 /** Membership changes: the guarantees always hold, and a change can be encoded and decoded. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { changeMembership, checkMembership, membershipOf } from '../../../src/store/raft/membership.ts';
 import {

@@ -1,5 +1,5 @@
 /** Compares quorum arithmetic with a simple implementation of the definitions. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { membershipOf } from '../../../src/store/raft/membership.ts';
 import type { ReplicaId } from '../../../src/store/raft/message.ts';

@@ -2,7 +2,7 @@
  * A log entry can be encoded and decoded, and has only one valid encoding. Damaged bytes are refused without an
  * exception.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { KeyRange } from '../../../src/store/mvcc/key-range.ts';
 import type { LeaseId, Revision } from '../../../src/store/mvcc/key-value.ts';

@@ -1,5 +1,5 @@
 /** The limits of a reply and of nested transactions, through the log and for reads. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { everyKey, singleKey } from '../../../src/store/mvcc/key-range.ts';
 import { Mvcc } from '../../../src/store/mvcc/mvcc.ts';

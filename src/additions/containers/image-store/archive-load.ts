@@ -13,7 +13,8 @@ import {
   uploadBlob,
   uploadManifests,
 } from '../images/upload-flow.ts';
-import { type ArchivePiece, readContents, readPieces } from './archive-reader.ts';
+import { readContents, readPieces } from './archive-reader.ts';
+import type { TarPiece } from './tar-pieces.ts';
 import { mustSucceed, runUpload } from './upload.ts';
 
 export interface LoadedImage extends ImageName {
@@ -112,17 +113,17 @@ async function store(
 
 /** The bytes of one entry of an archive. */
 class EntryBytes {
-  readonly #pieces: AsyncGenerator<ArchivePiece, void>;
+  readonly #pieces: AsyncGenerator<TarPiece, void>;
   #hasEnded = false;
 
-  constructor(pieces: AsyncGenerator<ArchivePiece, void>) {
+  constructor(pieces: AsyncGenerator<TarPiece, void>) {
     this.#pieces = pieces;
   }
 
   /** Resolves with the next part. It is empty at the end. */
   async read(): Promise<Uint8Array> {
     const parts: Uint8Array[] = [];
-    for (let bytes = 0; bytes < uploadPartBytes && !this.#hasEnded; ) {
+    for (let bytes = 0; bytes < uploadPartBytes && !this.#hasEnded;) {
       const part = await this.#next();
       parts.push(part);
       bytes += part.length;
@@ -136,7 +137,7 @@ class EntryBytes {
 
   async #next(): Promise<Uint8Array> {
     const { value } = await this.#pieces.next();
-    if (value?.type === 'bytes') return value.bytes;
+    if (value?.type === 'body') return value.data;
     this.#hasEnded = true;
     return new Uint8Array(0);
   }

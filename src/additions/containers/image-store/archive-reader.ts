@@ -4,16 +4,11 @@ import { createReadStream } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { pipeline, type Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { Parser, type ReadEntry } from 'tar';
+import type { EntryData } from 'tar';
 import { type ArchivedFile, type ArchiveEntries, archivePath } from '../images/archived-images.ts';
 import { archiveFilesMax, archiveTextBytesMax, manifestBytesMax } from '../images/limits.ts';
 import { compressionOfBytes, magicBytes } from '../images/media-types.ts';
-
-export type ArchivePiece =
-  | { readonly type: 'entry'; readonly entry: ReadEntry }
-  /** The next bytes of the last entry. */
-  | { readonly type: 'bytes'; readonly bytes: Uint8Array }
-  | { readonly type: 'end' };
+import { type TarPiece, tarPieces } from './tar-pieces.ts';
 
 export interface ArchiveContents {
   readonly entries: ArchiveEntries;
@@ -24,39 +19,18 @@ export interface ArchiveContents {
 const expected = 'expected an archive of `docker save` or `podman save`';
 
 /** Yields the entries of an archive with their contents. Throws an error with a description if it is damaged. */
-export async function* readPieces(file: string): AsyncGenerator<ArchivePiece, void> {
-  const pieces: ArchivePiece[] = [];
-  let problem: string | null = null;
-  const parser = new Parser({
-    onReadEntry: (entry) => {
-      pieces.push({ type: 'entry', entry });
-      entry.on('data', (bytes: Buffer) => pieces.push({ type: 'bytes', bytes }));
-      entry.on('end', () => pieces.push({ type: 'end' }));
-    },
-    onwarn: (code, message) => {
-      if (code !== 'TAR_ENTRY_INFO' && code !== 'TAR_ENTRY_UNSUPPORTED') problem ??= String(message);
-    },
-  });
-  const check = (): void => {
-    if (problem !== null) throw new Error(`${file} is not a complete tar archive (${problem}): ${expected}`);
-  };
+export async function* readPieces(file: string): AsyncGenerator<TarPiece, void> {
+  const incomplete = (format: string, problem: string, cause?: unknown): Error =>
+    new Error(`${file} is not a complete ${format} archive (${problem}): ${expected}`, { cause });
   try {
-    // The parser emits everything before `write` returns, because all entries are consumed at once.
-    for await (const part of await openArchive(file)) {
-      parser.write(part as Buffer);
-      check();
-      yield* pieces.splice(0);
-    }
-  } catch (error) {
-    const { code = '' } = error as NodeJS.ErrnoException;
-    if (!code.startsWith('Z_')) throw error;
-    throw new Error(`${file} is not a complete gzip archive (${(error as Error).message}): ${expected}`, {
-      cause: error,
+    yield* tarPieces(await openArchive(file), (_code, message) => {
+      throw incomplete('tar', message);
     });
+  } catch (error) {
+    const { code = '', message } = error as NodeJS.ErrnoException;
+    if (code.startsWith('Z_')) throw incomplete('gzip', message, error);
+    throw code.startsWith('TAR_') ? incomplete('tar', message, error) : error;
   }
-  parser.end();
-  check();
-  yield* pieces.splice(0);
 }
 
 async function openArchive(file: string): Promise<Readable> {
@@ -86,7 +60,7 @@ export async function readContents(file: string): Promise<ArchiveContents> {
   let textBytes = 0;
   let current: FileReader | null = null;
   for await (const piece of readPieces(file)) {
-    if (piece.type === 'bytes') current?.add(piece.bytes);
+    if (piece.type === 'body') current?.add(piece.data);
     else if (piece.type === 'entry') {
       const { type, path, linkpath = '' } = piece.entry;
       if (digests.length >= archiveFilesMax) {
@@ -119,7 +93,7 @@ class FileReader {
   #head: Uint8Array = new Uint8Array(0);
   #text: Uint8Array[] | null;
 
-  constructor({ path, size }: ReadEntry) {
+  constructor({ path, size }: EntryData) {
     this.path = path;
     this.#sizeBytes = size;
     this.#text = size <= manifestBytesMax ? [] : null;

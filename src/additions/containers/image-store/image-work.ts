@@ -9,7 +9,6 @@
  */
 
 import { createHash, type Hash } from 'node:crypto';
-import { once } from 'node:events';
 import {
   closeSync,
   constants,
@@ -25,10 +24,10 @@ import {
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import type { Duplex, Readable } from 'node:stream';
+import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import * as zlib from 'node:zlib';
-import { Parser, type ReadEntry } from 'tar';
+import { createGunzip, createZstdDecompress } from 'node:zlib';
+import type { EntryData } from 'tar';
 import { ContainerPath } from '../../../platform/system/container-path.ts';
 import { system } from '../../../platform/system/system.ts';
 import { ImageTree, type TreeEntry } from '../images/image-tree.ts';
@@ -43,6 +42,7 @@ import {
 import { type Compression, compressionOfBytes, magicBytes } from '../images/media-types.ts';
 import { millisecondsPerSecond } from './image-archive.ts';
 import { copyLinkTargets } from './link-copies.ts';
+import { tarPieces } from './tar-pieces.ts';
 
 export interface UnpackTask {
   /** The downloaded archive. */
@@ -151,19 +151,10 @@ async function withFile<Result>(file: string, use: (source: Readable) => Promise
 
 function decompressed(source: Readable, compression: Compression): Readable {
   if (compression === 'none') return source;
-  const archive = compression === 'gzip' ? zlib.createGunzip() : openZstd();
+  const archive = compression === 'gzip' ? createGunzip() : createZstdDecompress();
   // The reader of the archive receives the error.
   pipeline(source, archive).catch(() => {});
   return archive;
-}
-
-/** Node.js can read Zstandard from version 22.15 on. */
-function openZstd(): Duplex {
-  const { createZstdDecompress } = zlib as { readonly createZstdDecompress?: () => Duplex };
-  if (createZstdDecompress === undefined) {
-    throw new Error('it is compressed by zstd, which needs Node.js 22.15 or newer: use gzip');
-  }
-  return createZstdDecompress();
 }
 
 const blockBytes = 512;
@@ -175,33 +166,33 @@ async function readArchive(
   bytesMax: number,
 ): Promise<{ readonly entries: readonly LayerEntry[]; readonly bytes: number }> {
   const reader = new EntryReader(folder, bytesMax);
-  const parser = new Parser({
-    onReadEntry: (entry) => reader.take(entry),
-    onwarn: (code, message) => reader.warned(code, String(message)),
-  });
-  const end = once(parser, 'end');
-  end.catch(() => {});
   let bytes = 0;
-  let head: Buffer = Buffer.alloc(0);
-  try {
+  async function* parts(): AsyncGenerator<Uint8Array> {
+    let head: Buffer = Buffer.alloc(0);
     for await (const part of source as AsyncIterable<Buffer>) {
       plain.update(part);
       bytes += part.length;
       if (bytes > bytesMax) throw tooMuch(bytesMax);
       if (head.length < magicBytes) {
         head = Buffer.concat([head, part.subarray(0, magicBytes)]);
-        // The parser would decompress it again, without a size limit.
         if (compressionOfBytes(head) !== 'none')
           throw new Error('the layer is compressed, and not as its manifest tells');
       }
-      if (!parser.write(part)) await Promise.race([once(parser, 'drain'), end]);
-      reader.check();
+      yield part;
     }
     // Some tools neither fill the last block nor write the two empty blocks at the end.
-    if (bytes % blockBytes > 0) parser.write(Buffer.alloc(3 * blockBytes - (bytes % blockBytes)));
-    parser.end();
-    await end;
-    reader.check();
+    if (bytes % blockBytes > 0) yield Buffer.alloc(3 * blockBytes - (bytes % blockBytes));
+  }
+  const warn = (code: string, message: string): void => {
+    // An archive without entries is valid: the layer changes nothing.
+    if (code !== 'TAR_BAD_ARCHIVE' || reader.entries.length > 0) throw new Error(message);
+  };
+  try {
+    for await (const piece of tarPieces(parts(), warn)) {
+      if (piece.type === 'entry') reader.take(piece.entry);
+      else if (piece.type === 'body') reader.write(piece.data);
+      else reader.close();
+    }
   } finally {
     reader.close();
   }
@@ -221,7 +212,6 @@ class EntryReader {
   #bytes = 0;
   /** The length of all paths so far. */
   #characters = 0;
-  #error: Error | null = null;
   /** The file that is being written. */
   #file: number | null = null;
 
@@ -230,59 +220,38 @@ class EntryReader {
     this.#bytesMax = bytesMax;
   }
 
-  /** Throws the recorded error, because the parser would ignore it. */
-  check(): void {
-    if (this.#error !== null) throw this.#error;
-  }
-
-  warned(code: string, message: string): void {
-    // An archive without entries is valid: the layer changes nothing.
-    const isEmpty = code === 'TAR_BAD_ARCHIVE' && this.entries.length === 0;
-    if (!isEmpty && code !== 'TAR_ENTRY_INFO' && code !== 'TAR_ENTRY_UNSUPPORTED') this.#fail(message);
-  }
-
-  take(entry: ReadEntry): void {
+  take(entry: EntryData): void {
     const { path, type, mode = 0o644, linkpath = '' } = entry;
     const verdict = judgeEntry({ path, type, mode, linkPath: linkpath });
     this.#bytes += entry.size;
-    if (this.#bytes > this.#bytesMax) this.#fail(tooMuch(this.#bytesMax).message);
+    if (this.#bytes > this.#bytesMax) throw tooMuch(this.#bytesMax);
     this.#characters += path.length + linkpath.length;
     if (this.#characters > layerNamesMax)
-      this.#fail(`the names of the layer have more than ${layerNamesMax} characters`);
-    if (this.entries.length >= layerEntriesMax) this.#fail(`the layer has more than ${layerEntriesMax} entries`);
-    if (verdict.type === 'refuse') this.#fail(verdict.message);
+      throw new Error(`the names of the layer have more than ${layerNamesMax} characters`);
+    if (this.entries.length >= layerEntriesMax) throw new Error(`the layer has more than ${layerEntriesMax} entries`);
+    if (verdict.type === 'refuse') throw new Error(verdict.message);
     const native = nativeOf(entry);
     if (verdict.type === 'entry') this.entries.push({ ...verdict.entry, native } as LayerEntry);
-    if (verdict.type !== 'file' || this.#error !== null) return entry.resume();
+    if (verdict.type !== 'file') return;
     const content = this.entries.length;
     const { path: parts, mode: bits } = verdict;
     this.entries.push({ type: 'file', path: parts, mode: bits, content, sizeBytes: entry.size, native });
-    const file = openSync(join(this.#folder, String(content)), 'wx', bits | 0o600);
-    this.#file = file;
-    entry.on('data', (part: Buffer) => this.#write(file, part));
-    entry.on('end', () => this.close());
-    return undefined;
+    this.#file = openSync(join(this.#folder, String(content)), 'wx', bits | 0o600);
+  }
+
+  /** Stores the next bytes of the last entry, if that is a file. */
+  write(part: Uint8Array): void {
+    if (this.#file === null) return;
+    for (let at = 0; at < part.length;) at += writeSync(this.#file, part, at);
   }
 
   close(): void {
     if (this.#file !== null) closeSync(this.#file);
     this.#file = null;
   }
-
-  #write(file: number, part: Buffer): void {
-    try {
-      for (let at = 0; at < part.length; ) at += writeSync(file, part, at);
-    } catch (error) {
-      this.#fail((error as Error).message);
-    }
-  }
-
-  #fail(message: string): void {
-    this.#error ??= new Error(message);
-  }
 }
 
-function nativeOf({ uid = 0, gid = 0, mode = 0o644, mtime }: ReadEntry): NativeAttributes {
+function nativeOf({ uid = 0, gid = 0, mode = 0o644, mtime }: EntryData): NativeAttributes {
   return { uid, gid, mode: mode & 0o7777, modifiedAt: Math.floor((mtime?.getTime() ?? 0) / millisecondsPerSecond) };
 }
 

@@ -25,7 +25,7 @@ export class ConnectionProgram implements RunningProgram {
       this.#isConnected = true;
       listener.started();
     });
-    this.#socket.on('data', (bytes) => {
+    this.#socket.on('data', (bytes: Buffer) => {
       this.#outputBytes += bytes.length;
       if (this.#outputBytes >= outputWindowBytes) this.#socket.pause();
       listener.output('stdout', bytes);

@@ -2,6 +2,7 @@
  * The small HTTP server of our `etcd` stand-in for envtest. It answers the health checks by which tests find out
  * whether etcd is running, and tells our `kube-apiserver` the socket of the cluster process.
  */
+import type { ServerHttp2Stream } from 'node:http2';
 import { createServer, type Server, type Socket } from 'node:net';
 import { type FlagValues, lastOf } from './core/read-flags.ts';
 import { etcdVersion } from './core/versions.ts';
@@ -68,7 +69,7 @@ function serve(socket: Socket, cluster: Promise<string>): void {
 async function refuseClient(socket: Socket, begun: Buffer): Promise<void> {
   socket.removeAllListeners('data').pause();
   const { createServer: createHttp2Server } = await import('node:http2');
-  const server = createHttp2Server().on('stream', (stream) => {
+  const server = createHttp2Server().on('stream', (stream: ServerHttp2Stream) => {
     const status = { 'grpc-status': '12', 'grpc-message': encodeURI(clientProblem) };
     stream.respond({ ':status': 200, 'content-type': 'application/grpc', ...status }, { endStream: true });
   });

@@ -99,7 +99,7 @@ function* transform(path: string, source: string): Transforming<Transformed> {
   } catch (failure) {
     const [first] = (failure as Partial<TransformFailure>).errors ?? [];
     if (first === undefined) throw failure;
-    throw new SyntaxError(`${relative('', path)}:${first.location?.line ?? 1}: ${first.text}`);
+    throw new SyntaxError(`${relative('', path)}:${first.location?.line ?? 1}: ${first.text}`, { cause: failure });
   }
 }
 

@@ -35,7 +35,8 @@ export function readModuleSyntax(code: string): ModuleSyntax {
   const statements = found.filter(({ t }) => t === staticType);
   const calls = found.filter(({ t }) => t === dynamicType);
   const blank = (from: number, to: number) => ({ from, text: code.slice(from, to).replace(/[^\n]/g, ' ') });
-  const clause = exported[0]?.ss ?? code.search(/^export \{\};\n(?![^])/m);
+  const [first] = exported;
+  const clause = first === undefined ? code.search(/^export \{\};\n(?![^])/m) : code.lastIndexOf('export {', first.s);
   const edits = [
     ...statements.map(({ ss, se }) => blank(ss, se)),
     ...calls.map(({ ss }) => ({ from: ss, text: '__load' })),

@@ -69,7 +69,7 @@ class PieceSocket {
   }
 
   on(event: string, listener: Listener): this {
-    if (event === 'data') this.#socket.on('data', (chunk) => this.#cutter.cut(chunk, listener));
+    if (event === 'data') this.#socket.on('data', (chunk: Buffer) => this.#cutter.cut(chunk, listener));
     else this.#socket.on(event, listener);
     return this;
   }

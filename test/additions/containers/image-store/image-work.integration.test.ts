@@ -164,13 +164,11 @@ describe('entries that escape the root are rejected and leave nothing behind', (
   });
 });
 
-test('a layer can be compressed by zstd if Node.js can read that', async () => {
+test('a layer can be compressed by zstd', async () => {
   const plain = archive({ path: 'a', body: 'text' });
-  const { zstdCompressSync } = zlib as unknown as { readonly zstdCompressSync?: (bytes: Buffer) => Buffer };
-  const packed = zstdCompressSync?.(plain) ?? Buffer.from('zstd');
+  const packed = zlib.zstdCompressSync(plain);
   const unpacked = unpackBytes('zstd', packed, digestOf(packed), digestOf(plain), 'zstd');
-  if (zstdCompressSync === undefined) await expect(unpacked).rejects.toThrow('needs Node.js 22.15 or newer: use gzip');
-  else expect(readFileSync(join(await unpacked, '0'), 'utf8')).toBe('text');
+  expect(readFileSync(join(await unpacked, '0'), 'utf8')).toBe('text');
 });
 
 test('an archive that does not fill its last block is complete', async () => {

@@ -1,5 +1,5 @@
 /** Compares layers with a model that only knows paths. No archive leads out of its image. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { targetOf } from '../../../../src/additions/containers/images/image-path.ts';
 import { ImageTree, LayerError } from '../../../../src/additions/containers/images/image-tree.ts';

@@ -1,5 +1,5 @@
 /** A pull with random responses always ends with a message. It never accepts content whose digest is wrong. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { pullImage } from '../../../../src/additions/containers/images/pull-flow.ts';
 import { utf8 } from '../../../../src/base/bytes.ts';

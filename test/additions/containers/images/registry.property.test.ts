@@ -1,5 +1,5 @@
 /** The registry with unusual requests: each gets one response, nothing throws, and all listed content can be read. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { utf8, utf8Text } from '../../../../src/base/bytes.ts';
 import { digestOf, MemoryRegistry } from '../../../node/images/memory-registry.ts';

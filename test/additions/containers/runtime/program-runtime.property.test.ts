@@ -2,7 +2,7 @@
  * The runtime of real programs with a port that responds late, in any order, or with errors. Every request gets exactly
  * one response, states only advance, and after the removal of everything no resource remains.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ProgramRuntime } from '../../../../src/additions/containers/runtime/program-runtime.ts';
 import type { MonotonicMs, WallMs } from '../../../../src/base/brand.ts';

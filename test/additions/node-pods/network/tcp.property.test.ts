@@ -1,5 +1,5 @@
 /** Whatever partitions do, the simulated TCP delivers a stream whole and in order. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { addresses, type HostName, Hosts } from './transcripts/hosts.ts';
 

@@ -6,7 +6,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ContainerPaths } from '../../../../src/additions/node-pods/container/container-paths.ts';
 import { ShellFiles } from '../../../../src/additions/node-pods/container/shell-files.ts';

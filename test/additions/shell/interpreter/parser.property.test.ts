@@ -1,5 +1,5 @@
 /** Every text is either parsed as a script or causes a syntax error. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import { parseScript } from '../../../../src/additions/shell/interpreter/parse-script.ts';
 import { ShellSyntaxError } from '../../../../src/additions/shell/interpreter/syntax.ts';

@@ -7,7 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Interpreter } from '../../../../src/additions/shell/interpreter/interpreter.ts';
 import { MemoryFiles } from '../../../../src/additions/shell/interpreter/memory-files.ts';

@@ -2,7 +2,7 @@
  * Tools that write output while they read. The output does not depend on how the input is split, even inside a
  * character.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { KeptEnd } from '../../../../src/additions/shell/interpreter/kept-end.ts';
 import { heldBytesMax } from '../../../../src/additions/shell/interpreter/limits.ts';

@@ -1,5 +1,5 @@
 /** The effect of each type of fault on a simulated cluster, and the state after it has healed. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { filter, firstValueFrom } from 'rxjs';
 import { expect, test, vi } from 'vitest';
 import { FaultInjector } from '../../../../src/cluster/faults/fault-injector.ts';

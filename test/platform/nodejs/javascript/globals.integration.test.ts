@@ -1,6 +1,6 @@
 /** Timers, clocks and random numbers in an actor: those of Node.js on threads, and those of the seed in simulation. */
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
 import { play, playRepeating } from './timer-script.mjs';

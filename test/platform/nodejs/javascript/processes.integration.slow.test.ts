@@ -1,7 +1,7 @@
 /** A simulated thread is a process. Real threads are the judge of what survives which event. */
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
 import { linkPackages, temporaryProject } from '../../io/user-modules/projects.ts';

@@ -57,7 +57,7 @@ export const grpcHealthChecking = command({
       certificate === ''
         ? createServer()
         : createSecureServer(await identityOf(call, certificate, flags['tls-private-key-file']));
-    server.on('stream', (stream, headers) => {
+    server.on('stream', (stream: ServerHttp2Stream, headers) => {
       // A client that disconnects is not an error of the server.
       stream.on('error', () => {});
       if (headers[':path'] !== '/grpc.health.v1.Health/Check') return end(stream, unimplemented);

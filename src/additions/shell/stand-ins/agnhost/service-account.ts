@@ -2,7 +2,7 @@
  * The commands of agnhost that use the service account of their pod. Models test/images/agnhost: inclusterclient,
  * openidmetadata.
  */
-import { createHash, createPublicKey, type JsonWebKey, verify } from 'node:crypto';
+import { createHash, createPublicKey, verify, type webcrypto } from 'node:crypto';
 import type { AsyncCall } from '../async-tool.ts';
 import { delay } from '../delay.ts';
 import type { Log } from '../log.ts';
@@ -90,7 +90,7 @@ async function check(call: AsyncCall, log: Log, token: string, audience: string)
     );
   log.print(`OK: Constructed OIDC provider for issuer ${claims.iss}`);
   const { keys } = (await read(new URL(metadata.jwks_uri).pathname)) as {
-    readonly keys: readonly (JsonWebKey & { readonly kid?: string })[];
+    readonly keys: readonly (webcrypto.JsonWebKey & { readonly kid?: string })[];
   };
   const key = keys.find((each) => each.kid === kid);
   if (key === undefined) throw new Error(`failed to verify signature: no key ${kid ?? ''}`);

@@ -99,7 +99,7 @@ function attend(socket: Socket, shared: Shared): void {
   // A client that disconnects is not an error of the server.
   socket.on('error', () => {});
   socket.on('close', () => shared.sessions.delete(session));
-  socket.on('data', (bytes) => {
+  socket.on('data', (bytes: Buffer) => {
     try {
       decoder.push(bytes);
       for (let message = decoder.next(); message !== undefined; message = decoder.next()) {
