@@ -54,7 +54,7 @@ async function podsSentBy(masters: readonly string[]): Promise<number> {
 /** Reads all objects of a resource in pages, as kubectl does, so that the client adds little to the peak memory. */
 async function fieldOfAll(resource: string, fieldOf: (object: KubernetesObject) => unknown): Promise<unknown[]> {
   const values: unknown[] = [];
-  for (let token: string | undefined = ''; token !== undefined; ) {
+  for (let token: string | undefined = ''; token !== undefined;) {
     const parameters = { limit: '500', continue: token };
     const subject = { verb: 'list', resource: { group: '', version: 'v1', resource }, parameters } as const;
     const { bytes } = await cluster.api.send(resourceRequest(subject, { credentials, userAgent: 'benchmark' }));

@@ -24,7 +24,7 @@ let serving = 0;
 
 /** Tries the offices in turn until the clients have this many tickets. */
 async function client(goal: number): Promise<void> {
-  for (let index = serving; tickets.length < goal; ) {
+  for (let index = serving; tickets.length < goal;) {
     const ticket = await offices[index]?.ask('issue').catch(() => null);
     if (typeof ticket === 'number') {
       tickets.push(ticket);

@@ -81,7 +81,7 @@ export function unpack(packed: PackedBytes): Uint8Array {
   const { base, instructions, length } = packed;
   const value = transientBytes(length);
   let written = 0;
-  for (let at = 0; at < instructions.length; ) {
+  for (let at = 0; at < instructions.length;) {
     const end = at + headBytes + numberAt(instructions, at);
     const start = numberAt(instructions, at + 2);
     const count = numberAt(instructions, at + 4);

@@ -75,13 +75,7 @@ export interface ScoreRequest {
 }
 
 export type LabRequest =
-  | FailoverRequest
-  | DesignsRequest
-  | StressRequest
-  | ScoreRequest
-  | OperatorRequest
-  | ReplayRequest
-  | FuzzRequest;
+  FailoverRequest | DesignsRequest | StressRequest | ScoreRequest | OperatorRequest | ReplayRequest | FuzzRequest;
 
 interface StressOptionsGiven
   extends Pick<StressRequest, 'profile' | 'masters' | 'nodes' | 'seconds' | 'workloads' | 'report'> {

@@ -42,8 +42,7 @@ interface Entry {
 
 /** Why a cycle or a binding failed: plugins rejected the pod, or there was an error that may disappear with time. */
 export type ReturnReason =
-  | { readonly type: 'rejected'; readonly rejectors: ReadonlySet<string> }
-  | { readonly type: 'failed' };
+  { readonly type: 'rejected'; readonly rejectors: ReadonlySet<string> } | { readonly type: 'failed' };
 
 /** The plugins of a pod's profile. */
 export interface QueuePlugins {

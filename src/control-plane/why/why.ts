@@ -94,7 +94,7 @@ export function explain(
 /** Returns the newest object below each, down to a pod. */
 function newestBelow(evidence: Evidence, target: KnownObject): readonly KnownObject[] {
   const found: KnownObject[] = [];
-  for (let current: KnownObject | undefined = target; current.resource !== 'pods'; ) {
+  for (let current: KnownObject | undefined = target; current.resource !== 'pods';) {
     current = evidence.ownedBy(current).find(({ resource }) => ['replicasets', 'jobs', 'pods'].includes(resource));
     if (current === undefined || found.length === depthMax || isSameAddress(current, target)) break;
     found.push(current);

@@ -116,7 +116,7 @@ function offeredByWebSocket(headers: Readonly<Record<string, string>>): readonly
 
 function splitLines(chunk: Uint8Array): readonly Uint8Array[] {
   const lines: Uint8Array[] = [];
-  for (let start = 0; start < chunk.length; ) {
+  for (let start = 0; start < chunk.length;) {
     const end = chunk.indexOf(lineFeed, start) + 1 || chunk.length;
     if (end - start > 1) lines.push(chunk.subarray(start, end));
     start = end;

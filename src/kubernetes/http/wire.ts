@@ -19,8 +19,7 @@ export type WireEvent =
 
 /** The end of a session. */
 export type SessionEnd =
-  | { readonly type: 'exited'; readonly exitCode: number }
-  | { readonly type: 'failed'; readonly message: string };
+  { readonly type: 'exited'; readonly exitCode: number } | { readonly type: 'failed'; readonly message: string };
 
 /**
  * One WebSocket message, or the next bytes of the connection. For flow control, `session` is the session that may

@@ -47,7 +47,7 @@ export function parseWatchEvents<T extends KubeObject>(chunk: Uint8Array, memo: 
 
 function linesOf(chunk: Uint8Array): readonly Uint8Array[] {
   const lines: Uint8Array[] = [];
-  for (let start = 0; start < chunk.length; ) {
+  for (let start = 0; start < chunk.length;) {
     const found = chunk.indexOf(lineFeed, start);
     const end = found < 0 ? chunk.length : found;
     if (end > start) lines.push(chunk.subarray(start, end));

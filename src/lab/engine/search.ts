@@ -35,7 +35,7 @@ export async function search<Test, Result>(
     generator.learn?.(trial, result);
     await onResult?.(trial, result);
   };
-  for (let begun = 0; ; ) {
+  for (let begun = 0; ;) {
     const isEnding = begun >= runsMax || performance.now() >= endMs || signal?.aborted === true || isOver?.() === true;
     const trial = isEnding || running.size >= threads ? null : generator.next();
     if (trial !== null) {

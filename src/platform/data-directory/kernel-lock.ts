@@ -16,9 +16,7 @@ import { system } from '../system/system.ts';
 
 /** `unsupported`: the program `flock` is missing, or the file system does not support locks. */
 export type KernelLock =
-  | { readonly type: 'held'; readonly file: FileHandle }
-  | { readonly type: 'taken' }
-  | { readonly type: 'unsupported' };
+  { readonly type: 'held'; readonly file: FileHandle } | { readonly type: 'taken' } | { readonly type: 'unsupported' };
 
 /** Error codes of an open when the file is locked. */
 const takenCodes = new Set(['EAGAIN', 'EWOULDBLOCK', 'EBUSY']);

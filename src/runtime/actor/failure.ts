@@ -2,13 +2,7 @@
 import { reviveError, type ThrownError } from './thrown.ts';
 
 export type SendFailureCode =
-  | 'deadlineExceeded'
-  | 'peerFailed'
-  | 'noSuchActor'
-  | 'mailboxFull'
-  | 'cancelled'
-  | 'unknownQuestion'
-  | 'answerFailed';
+  'deadlineExceeded' | 'peerFailed' | 'noSuchActor' | 'mailboxFull' | 'cancelled' | 'unknownQuestion' | 'answerFailed';
 
 export interface SendFailure {
   readonly code: SendFailureCode;

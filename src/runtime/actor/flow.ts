@@ -17,8 +17,7 @@ export type FlowStep =
   | { readonly type: 'wait'; readonly signal: string };
 
 export type AskOutcome<Reply> =
-  | { readonly type: 'reply'; readonly reply: Reply }
-  | { readonly type: 'failed'; readonly failure: SendFailure };
+  { readonly type: 'reply'; readonly reply: Reply } | { readonly type: 'failed'; readonly failure: SendFailure };
 
 export type Flow<Result> = Generator<FlowStep, Result, unknown>;
 
@@ -49,7 +48,7 @@ export function* sleep(durationMs: number): Flow<void> {
 
 /** Returns true as soon as `isMet` does, and false after `timeoutMs`. For conditions that no signal announces. */
 export function* waitUntil(isMet: () => boolean, timeoutMs: number): Flow<boolean> {
-  for (let elapsedMs = 0; !isMet(); ) {
+  for (let elapsedMs = 0; !isMet();) {
     if (elapsedMs >= timeoutMs) return false;
     const pauseMs = Math.min(pollIntervalMs(elapsedMs), timeoutMs - elapsedMs);
     yield* sleep(pauseMs);

@@ -26,7 +26,7 @@ export class SlicedWork<Result> {
 
   #slice(): { readonly result: Result } | { readonly error: unknown } | null {
     try {
-      for (let bytes = 0; bytes < sliceBytes; ) {
+      for (let bytes = 0; bytes < sliceBytes;) {
         const step = this.#work.next();
         if (step.done === true) return { result: step.value };
         bytes += step.value;

@@ -39,9 +39,7 @@ export const restartByDefault: Extract<Supervision, { type: 'restart' }> = {
 };
 
 export type SupervisionDecision =
-  | { readonly type: 'restart'; readonly afterMs: number }
-  | { readonly type: 'stop' }
-  | { readonly type: 'escalate' };
+  { readonly type: 'restart'; readonly afterMs: number } | { readonly type: 'stop' } | { readonly type: 'escalate' };
 
 /** Returns the longest delay of a backoff after exits: 5 minutes if the first one is 10 s. */
 export function exitBackoffMaxMs(firstMs: number): number {

@@ -35,8 +35,7 @@ export interface History<World, Task = unknown> {
 }
 
 type Reply =
-  | { readonly type: 'returned'; readonly value: unknown }
-  | { readonly type: 'threw'; readonly error: unknown };
+  { readonly type: 'returned'; readonly value: unknown } | { readonly type: 'threw'; readonly error: unknown };
 
 interface Wait<Task> {
   /** What to do after the wait, as data that a fork can take over. Null if only the waiting caller knows that. */

@@ -51,7 +51,7 @@ export class RequestWindow {
     this.#open += 1;
     this.#openBytes += bytes;
     try {
-      for (let replyBytesMax = smallReplyBytes; ; ) {
+      for (let replyBytesMax = smallReplyBytes; ;) {
         const { turn, leave } = this.#enter(gate, Math.max(bytes, replyBytesMax), deadline);
         try {
           if (turn !== null) await turn;

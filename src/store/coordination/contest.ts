@@ -122,7 +122,7 @@ export function keyQuery(key: string): RangeQuery {
 
 /** Returns false if the contender's own key is gone. */
 function* waitUntilFirst(queue: string, own: Fence): Steps<boolean> {
-  for (let known = own.createRevision; ; ) {
+  for (let known = own.createRevision; ;) {
     const local = yield* read(lookAhead(queue, own, true));
     const { keyValues, revision } = local.revision >= known ? local : yield* read(lookAhead(queue, own, false));
     const outcome = readAhead(own, keyValues);

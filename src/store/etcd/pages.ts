@@ -15,8 +15,7 @@ interface Page {
 
 /** A page, or the request to the store that it needs first. */
 export type PageStep =
-  | Page
-  | { readonly request: StoreRequest; readonly next: (reply: StoreReply | EtcdFailure) => PageStep };
+  Page | { readonly request: StoreRequest; readonly next: (reply: StoreReply | EtcdFailure) => PageStep };
 
 interface Check {
   readonly name: string;

@@ -12,8 +12,7 @@ import { noReplica } from './message.ts';
 
 /** `invalid` means that nothing has changed. `reason` is a string for people. */
 export type MembershipOutcome =
-  | { readonly type: 'changed'; readonly membership: Membership }
-  | { readonly type: 'invalid'; readonly reason: string };
+  { readonly type: 'changed'; readonly membership: Membership } | { readonly type: 'invalid'; readonly reason: string };
 
 /** Returns the membership with these voters and learners. */
 export function membershipOf(voters: readonly ReplicaId[], learners: readonly ReplicaId[] = []): Membership {

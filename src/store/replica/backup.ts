@@ -33,7 +33,7 @@ function* readKeys(
   serializable: boolean,
 ): Generator<StoreRequest, readonly KeyValue[], StoreReply> {
   const keyValues: KeyValue[] = [];
-  for (let start = ''; ; ) {
+  for (let start = ''; ;) {
     const query = rangeQuery({ start, end: null }, { revision, limit: keysPerRead });
     const page = yield { type: 'range', query, serializable, isPage: true };
     assert(page.type === 'range', 'the reply to a range', { type: page.type });

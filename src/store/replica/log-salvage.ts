@@ -71,7 +71,7 @@ export function* wholeRecords(owner: LogOwner, files: readonly SegmentFile[]): G
   for (const { sequence, bytes } of files) {
     isBehindGap ||= sequence !== expected;
     expected = sequence + 1;
-    for (let offset = 0, checksum = 0; offset < bytes.length; ) {
+    for (let offset = 0, checksum = 0; offset < bytes.length;) {
       const read = readWalRecord(bytes, offset, checksum);
       if (read.type === 'record') {
         const { record } = read;

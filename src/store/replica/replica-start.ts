@@ -12,9 +12,7 @@ import type { StateImport } from './state-snapshot.ts';
 
 /** The kind of start that the host intends. `resume` means that the replica existed before. */
 export type StartIntent =
-  | { readonly type: 'found'; readonly membership: Membership }
-  | { readonly type: 'join' }
-  | { readonly type: 'resume' };
+  { readonly type: 'found'; readonly membership: Membership } | { readonly type: 'join' } | { readonly type: 'resume' };
 
 /** `state` is the content of the snapshot file that the log refers to, or null for an empty store. */
 export type ReplicaStart =

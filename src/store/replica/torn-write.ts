@@ -101,7 +101,7 @@ function isWholeButForItsLength(segment: Uint8Array, offset: number, previous: n
 
 /** Returns whether a sector after `offset` contains only zeros. */
 function hasUnwrittenSector(segment: Uint8Array, offset: number): boolean {
-  for (let start = offset; start < segment.length; ) {
+  for (let start = offset; start < segment.length;) {
     const end = Math.min(segment.length, start - (start % sectorBytes) + sectorBytes);
     if (segment.subarray(start, end).every((byte) => byte === 0)) return true;
     start = end;

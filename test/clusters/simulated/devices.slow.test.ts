@@ -93,7 +93,7 @@ test.each([
   await using cluster = await Cluster.start({ simulated: { seed }, masters: 3, nodes: 2 });
   await cluster.apply(manifest);
   const lookFor = async (ms: number): Promise<void> => {
-    for (const endMs = cluster.nowMs() + ms; cluster.nowMs() < endMs; ) {
+    for (const endMs = cluster.nowMs() + ms; cluster.nowMs() < endMs;) {
       const given = (await devicesOf(cluster)).map((line) => line.replace(/ .*/, ''));
       expect(new Set(given).size, given.join()).toBe(given.length);
       expect(await strayPodsOf(cluster)).toEqual([]);

@@ -70,7 +70,7 @@ test('a leader whose threads run only for a part of the time still leads, and re
   // With an etcd, masters have too few timers to show it.
   if (noDisk === null) await expect.poll(waitMs).toBeGreaterThan(20);
   // The fault outlasts the election timeout.
-  for (const endMs = cluster.nowMs() + 4_000; cluster.nowMs() < endMs; ) await cluster.store.put('key', 'value');
+  for (const endMs = cluster.nowMs() + 4_000; cluster.nowMs() < endMs;) await cluster.store.put('key', 'value');
   await cluster.api.delete('configmap/slow');
   expect((await running).faults).toMatchObject([{ targets: [name], prevented: null }]);
   await cluster.ready();

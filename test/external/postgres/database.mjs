@@ -66,7 +66,7 @@ export async function session({ host = 'db', password = 'sesame', ...given } = {
   async function exchange(request) {
     socket.write(request);
     const column = [];
-    for (let error; ; ) {
+    for (let error; ;) {
       const { value: { type, body } = {}, done } = await messages.next();
       if (done) throw error ?? Object.assign(new Error('the server has closed the connection'), { code: 'EPIPE' });
       if (type === 'R' && body.readUInt32BE(0) === 3) socket.write(message('p', password));

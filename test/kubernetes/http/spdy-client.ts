@@ -40,7 +40,7 @@ export function control(type: number, flags: number, parts: readonly Uint8Array[
 export function framesOf(bytes: Uint8Array): readonly Frame[] {
   const frames: Frame[] = [];
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const first = view.getUint32(at);
     const length = view.getUint32(at + 4) & 0xffffff;
     const body = bytes.subarray(at + 8, at + 8 + length);

@@ -29,7 +29,7 @@ test.each(Array.from({ length: 40 }, (_, seed) => seed))('seed %i', (seed) => {
   );
   const all = concatBytes([preface, ...frames]);
   const chunks: Uint8Array[] = [];
-  for (let at = 0; at < all.length; ) {
+  for (let at = 0; at < all.length;) {
     const length = random.pick([1, 5, 9, 400, 100_000]);
     chunks.push(all.subarray(at, at + length));
     at += length;

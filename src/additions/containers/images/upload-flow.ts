@@ -58,7 +58,7 @@ export function* uploadBlob(
   if (opened.status === 201) return null;
   let url = locationOf(start, opened.headers['location'] ?? '');
   if (isDowngrade(start, url)) return failed(`${start} sends on to ${url}, without TLS`);
-  for (let sizeBytes = 0; ; ) {
+  for (let sizeBytes = 0; ;) {
     const part = yield { type: 'read' };
     if (part.type !== 'part') return failed('a part of the blob cannot be read');
     if (part.bytes.length === 0) break;
@@ -122,7 +122,7 @@ function* listNames(
   field: 'repositories' | 'tags',
 ): Flow<RequestStep, readonly string[] | NoResponse> {
   const names: string[] = [];
-  for (let url: string | null = first; url !== null; ) {
+  for (let url: string | null = first; url !== null;) {
     const response: RegistryReply = yield* ask(endpoint, { method: 'GET', url, headers: {} });
     if (!isDone(response)) return refused(endpoint, response);
     const { [field]: page } = parseObject(response.body) ?? {};

@@ -158,7 +158,7 @@ export class Container {
 
   /** As a terminal does on Ctrl-C, discards the lines that were typed ahead, and sends SIGINT. */
   #interrupt(): void {
-    for (let line = this.stdin.take(); line instanceof Uint8Array; ) line = this.stdin.take();
+    for (let line = this.stdin.take(); line instanceof Uint8Array;) line = this.stdin.take();
     if (!process.emit('SIGINT', 'SIGINT')) this.exit(interruptedExitCode);
   }
 

@@ -49,7 +49,7 @@ export class ShellFiles implements Files {
         return count === 0 ? null : bytes.subarray(0, count);
       },
       write: (bytes) => {
-        for (let at = 0; at < bytes.length; ) at += reported(path, () => this.#fs.writeSync(file, bytes, at));
+        for (let at = 0; at < bytes.length;) at += reported(path, () => this.#fs.writeSync(file, bytes, at));
       },
       close: () => this.#fs.closeSync(file),
     };

@@ -135,7 +135,7 @@ export class TcpSocket {
       this.#emit?.({ type: 'failed', code: 'ECONNRESET' });
       return this.#abortWithReset();
     }
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const rest = Math.min(segmentBytesMax, bytes.length - at);
       const end = at + (random.chance(splitChance) ? random.integer(1, rest) : rest);
       const event = { type: 'data', bytes: bytes.subarray(at, end) } as const;

@@ -65,7 +65,7 @@ export class TrafficReader {
 /** Returns the bytes as they are, unless they consist of whole chunks. */
 function withoutChunking(bytes: Buffer): Buffer {
   const chunks: Buffer[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const [line, size] = /^(?:\r\n)?(?:([\da-f]+)\r\n|$)/i.exec(bytes.toString('latin1', at, at + 16)) ?? [];
     const end = at + (line?.length ?? 0) + Number.parseInt(size ?? '0', 16);
     if (line === undefined || end > bytes.length) return bytes;

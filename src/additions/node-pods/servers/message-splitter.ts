@@ -22,7 +22,7 @@ export class MessageSplitter<Message> {
     if (this.#missingBytes > 0) return [];
     const bytes = Buffer.concat(this.#chunks);
     const messages: Message[] = [];
-    for (let at = 0; ; ) {
+    for (let at = 0; ;) {
       const next = this.#parse(bytes, at);
       if (typeof next === 'number') {
         this.#chunks = [bytes.subarray(at)];

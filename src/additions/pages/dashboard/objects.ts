@@ -51,7 +51,7 @@ export class DashboardObjects {
     const { info } = await this.#cluster.api.referenceOf(`${asked.get('resource') ?? ''}/`);
     const namespace = asked.get('namespace') ?? '';
     const found: TableView['rows'][number][] = [];
-    for (let parameters: Readonly<Record<string, string>> = selection; ; ) {
+    for (let parameters: Readonly<Record<string, string>> = selection; ;) {
       signal.throwIfAborted();
       const request = buildRequest('list', info, { namespace }, { parameters, output: 'table' });
       const chunk = (await this.#cluster.api.request(request)) as unknown as Table;

@@ -69,7 +69,7 @@ export class CachedObjects {
     const flow = explainCached(server, gathered, stored, { namespace, name, sinceMs: null });
     // `flow` is a generator that yields the requests that it wants to send. It only asks the other API servers for the
     // writes that they remember, which can be read from them directly.
-    for (let next = flow.next(); ; ) {
+    for (let next = flow.next(); ;) {
       if (next.done) return whyView(next.value);
       const asks = next.value.type === 'all' ? next.value.asks : [];
       next = flow.next(asks.map(({ to, body }) => this.#recall(to, body.request as RecallRequest)));

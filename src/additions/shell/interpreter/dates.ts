@@ -109,7 +109,7 @@ function moved(ms: number, count: number, unit: string): number {
 /** Parses `2026-01-31 12:00`, `@123`, `2 hours ago` or `2026-01-31 +1 day`. Throws UnsupportedError. */
 export function parseDate(text: string, nowMs: number): number {
   let ms = nowMs;
-  for (let rest = text.trim(); rest !== ''; ) {
+  for (let rest = text.trim(); rest !== '';) {
     const [reader, found] =
       readers.map(([form, read]) => [read, form.exec(rest)] as const).find(([, match]) => match !== null) ?? [];
     if (reader === undefined || found === undefined || found === null)

@@ -12,8 +12,7 @@ import type { CommandMemory } from './memory.ts';
 const newline = 0x0a;
 
 export type KeptAmount =
-  | { readonly type: 'lines'; readonly count: number }
-  | { readonly type: 'bytes'; readonly count: number };
+  { readonly type: 'lines'; readonly count: number } | { readonly type: 'bytes'; readonly count: number };
 
 export class KeptEnd {
   readonly #amount: KeptAmount;
@@ -64,7 +63,7 @@ export class KeptEnd {
   }
 
   #append(bytes: Uint8Array): void {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       if (this.#end === readBytesMax) {
         this.#memory.take(readBytesMax);
         this.#blocks.push(new Uint8Array(readBytesMax));
@@ -83,7 +82,7 @@ export class KeptEnd {
   #leaveLines(count: number): void {
     // Text after the last newline is a line, too.
     const isOpen = this.#bytes > 0 && this.#blocks.at(-1)?.[this.#end - 1] !== newline;
-    for (let left = this.#newlines + (isOpen ? 1 : 0) - count; left > 0; ) {
+    for (let left = this.#newlines + (isOpen ? 1 : 0) - count; left > 0;) {
       const [block] = this.#blocks;
       if (block === undefined) return;
       const last = this.#blocks.length === 1 ? this.#end : block.length;
@@ -97,7 +96,7 @@ export class KeptEnd {
   }
 
   #leave(count: number): void {
-    for (let left = count; left > 0; ) {
+    for (let left = count; left > 0;) {
       const isLast = this.#blocks.length === 1;
       const there = (isLast ? this.#end : readBytesMax) - this.#start;
       const leaves = Math.min(left, there);

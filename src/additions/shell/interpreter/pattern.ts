@@ -77,7 +77,7 @@ export function replaced(value: string, pattern: string, replacement: string, op
   const parts: string[] = [];
   let kept = 0;
   let added = 0;
-  for (let at = 0; at < value.length; ) {
+  for (let at = 0; at < value.length;) {
     const length = matchLength((index) => value.charAt(at + index), value.length - at, signs, true);
     if (length === 0) at += 1;
     else {

@@ -168,7 +168,7 @@ export function isExtension(header: TarEntry | Extension): header is Extension {
 }
 
 function* recordsOf(content: Uint8Array): Generator<readonly [string, string], void> {
-  for (let at = 0; at < content.length; ) {
+  for (let at = 0; at < content.length;) {
     const blank = content.indexOf(0x20, at);
     const length = Number(utf8Text(content.subarray(at, Math.max(at, blank))));
     if (blank < 0 || !Number.isSafeInteger(length) || length <= blank - at || at + length > content.length) {

@@ -47,7 +47,7 @@ export class Tasks {
   run(nowMs: number, stepsMax: number): boolean {
     this.#nowMs = nowMs;
     let stepsLeft = stepsMax;
-    for (let moves = true; moves; ) {
+    for (let moves = true; moves;) {
       moves = false;
       for (const job of this.#jobs) {
         if (job.isReady(nowMs)) {

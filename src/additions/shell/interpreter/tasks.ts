@@ -38,8 +38,7 @@ export class Pace {
 }
 
 type Outcome<Result> =
-  | { readonly type: 'returned'; readonly result: Result }
-  | { readonly type: 'failed'; readonly error: unknown };
+  { readonly type: 'returned'; readonly result: Result } | { readonly type: 'failed'; readonly error: unknown };
 
 /** A running or completed task. */
 export class Job<Result> {

@@ -72,7 +72,7 @@ export function readQuoted(cursor: Cursor, end: string | null, readScript: ReadS
 /** Parses the regular expression after `=~`. Parentheses and bars belong to it. */
 export function readExpression(cursor: Cursor, readScript: ReadScript): Word {
   const parts: WordPart[] = [];
-  for (let depth = 0; cursor.at < cursor.text.length; ) {
+  for (let depth = 0; cursor.at < cursor.text.length;) {
     const character = cursor.text.charAt(cursor.at);
     if (depth === 0 && /[\s)]/.test(character)) break;
     if (character === '(') depth += 1;

@@ -59,7 +59,7 @@ export async function load(container: Container): Promise<number> {
     reportedMs = beganMs;
     tell();
   }
-  for (const lastMs = performance.now() + timeoutMs; state.underWay > 0 && performance.now() < lastMs; ) await delay(5);
+  for (const lastMs = performance.now() + timeoutMs; state.underWay > 0 && performance.now() < lastMs;) await delay(5);
   tell();
   return failures > 0 ? 1 : 0;
 }

@@ -72,8 +72,7 @@ export interface Membership {
 }
 
 export type Chosen =
-  | { readonly type: 'chosen'; readonly names: readonly string[] }
-  | { readonly type: 'nobody'; readonly reason: string };
+  { readonly type: 'chosen'; readonly names: readonly string[] } | { readonly type: 'nobody'; readonly reason: string };
 
 const segment = '[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?';
 const part = `(?:/(${segment}(?:/${segment})*))?`;

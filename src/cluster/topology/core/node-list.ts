@@ -32,7 +32,7 @@ export function withNewNode(list: NodeList, { first, end }: NodeNumbers, group =
   let index = list.next;
   if (index >= end) {
     const used = new Set(list.nodes.map((node) => node.index));
-    for (index = first; used.has(index); ) index += 1;
+    for (index = first; used.has(index);) index += 1;
   }
   const nodes = [...list.nodes, group === '' ? { index } : { index, group }];
   return { ...list, nodes, next: Math.max(list.next, index + 1) };

@@ -28,9 +28,7 @@ export interface AutoscalerKinds {
 
 /** The purpose of a request; `index` is that of the metric in the autoscaler's spec. */
 type Purpose =
-  | { readonly type: 'scale' }
-  | { readonly type: 'podMetrics' }
-  | { readonly type: 'metric'; readonly index: number };
+  { readonly type: 'scale' } | { readonly type: 'podMetrics' } | { readonly type: 'metric'; readonly index: number };
 
 interface Query {
   readonly purpose: Purpose;

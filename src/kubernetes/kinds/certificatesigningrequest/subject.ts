@@ -50,7 +50,7 @@ export function subjectOf(request: string): Subject | null {
 /** Returns the elements between two positions, up to the first invalid element. */
 function elementsIn(bytes: Uint8Array, from: number, to: number): readonly Element[] {
   const found: Element[] = [];
-  for (let at = from; at + 2 <= to; ) {
+  for (let at = from; at + 2 <= to;) {
     const tag = bytes[at] as number;
     const first = bytes[at + 1] as number;
     const sizeBytes = first < 0x80 ? 0 : first & 0x7f;

@@ -25,8 +25,7 @@ type Schedule =
   | { readonly type: 'every'; readonly seconds: number };
 
 export type ScheduleOutcome =
-  | { readonly type: 'parsed'; readonly schedule: Schedule }
-  | { readonly type: 'malformed'; readonly message: string };
+  { readonly type: 'parsed'; readonly schedule: Schedule } | { readonly type: 'malformed'; readonly message: string };
 
 interface Bounds {
   readonly min: number;

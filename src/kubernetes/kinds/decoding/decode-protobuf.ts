@@ -25,8 +25,7 @@ const magic: readonly number[] = [0x6b, 0x38, 0x73, 0x00];
 
 /** The meaning of a field number: a field, or the message of an embedded struct. */
 type Slot =
-  | { readonly type: 'field'; readonly field: FieldSchema }
-  | { readonly type: 'embedded'; readonly slots: Slots };
+  { readonly type: 'field'; readonly field: FieldSchema } | { readonly type: 'embedded'; readonly slots: Slots };
 type Slots = Map<number, Slot>;
 
 interface Envelope {

@@ -12,8 +12,7 @@ import type { ScalarType } from './schema.ts';
 import { timeError } from './time-errors.ts';
 
 export type ScalarProblem =
-  | { readonly type: 'wrongType'; readonly goType: string }
-  | { readonly type: 'malformed'; readonly message: string };
+  { readonly type: 'wrongType'; readonly goType: string } | { readonly type: 'malformed'; readonly message: string };
 
 export type DecodedScalar = { readonly type: 'value'; readonly value: Json } | ScalarProblem;
 

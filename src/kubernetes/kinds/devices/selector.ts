@@ -40,8 +40,7 @@ const deviceType = objectOf(
 const variables: Variables = new Map([['device', deviceType]]);
 
 export type CompiledSelector =
-  | { readonly type: 'program'; readonly program: CelProgram }
-  | { readonly type: 'malformed'; readonly message: string };
+  { readonly type: 'program'; readonly program: CelProgram } | { readonly type: 'malformed'; readonly message: string };
 
 export type DeviceVerdict =
   | { readonly type: 'chosen' }

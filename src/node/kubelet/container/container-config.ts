@@ -24,8 +24,7 @@ const defaultTerminationMessagePath = '/dev/termination-log';
 
 /** The configuration, or why it cannot be made yet. */
 export type ConfigVerdict =
-  | { readonly type: 'made'; readonly config: ContainerConfig }
-  | Exclude<Environment, { type: 'made' }>;
+  { readonly type: 'made'; readonly config: ContainerConfig } | Exclude<Environment, { type: 'made' }>;
 
 /** What the configuration needs from the node. */
 export interface FoundParts {

@@ -19,9 +19,7 @@ import type { ObjectSource } from './object-cache.ts';
 
 /** `waiting`: a claim is not known yet. */
 export type DeviceVerdict =
-  | { readonly type: 'ready' }
-  | { readonly type: 'waiting' }
-  | { readonly type: 'refused'; readonly message: string };
+  { readonly type: 'ready' } | { readonly type: 'waiting' } | { readonly type: 'refused'; readonly message: string };
 
 const ready: DeviceVerdict = { type: 'ready' };
 

@@ -14,8 +14,7 @@ const hostnameLengthMax = 64;
 const labelLengthMax = 63;
 
 export type SandboxVerdict =
-  | { readonly type: 'made'; readonly config: SandboxConfig }
-  | { readonly type: 'impossible'; readonly message: string };
+  { readonly type: 'made'; readonly config: SandboxConfig } | { readonly type: 'impossible'; readonly message: string };
 
 /** The fields of a SandboxConfig that do not follow from the pod. */
 export type SandboxLocation = Pick<SandboxConfig, 'nodeName' | 'podIp' | 'resolver' | 'runtimeHandler'>;

@@ -9,8 +9,7 @@ import { type Filter, QueryError } from './query-filters.ts';
 import { QueryReader } from './query-reader.ts';
 
 export type ParsedQuery =
-  | { readonly type: 'parsed'; readonly query: Query }
-  | { readonly type: 'malformed'; readonly message: string };
+  { readonly type: 'parsed'; readonly query: Query } | { readonly type: 'malformed'; readonly message: string };
 
 export class Query {
   readonly #filter: Filter;

@@ -22,8 +22,7 @@ import {
 } from './stage.ts';
 
 export type ReadStage =
-  | { readonly type: 'read'; readonly stage: Stage }
-  | { readonly type: 'malformed'; readonly message: string };
+  { readonly type: 'read'; readonly stage: Stage } | { readonly type: 'malformed'; readonly message: string };
 
 const specFields = ['resourceRef', 'selector', 'weight', 'weightFrom', 'delay', 'next', 'steps', 'immediateNextStage'];
 const delayFields = ['durationMilliseconds', 'durationFrom', 'jitterDurationMilliseconds', 'jitterDurationFrom'];

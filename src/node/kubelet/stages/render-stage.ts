@@ -28,8 +28,7 @@ export interface TemplateData {
 }
 
 export type Rendered<T> =
-  | { readonly type: 'rendered'; readonly value: T }
-  | { readonly type: 'faulty'; readonly message: string };
+  { readonly type: 'rendered'; readonly value: T } | { readonly type: 'faulty'; readonly message: string };
 
 export function renderText(template: Template, object: KubeObject, data: TemplateData): Rendered<string> {
   const rendered = template.render(treeOf(object) as Value, functionsOf(data));

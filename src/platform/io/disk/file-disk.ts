@@ -348,10 +348,10 @@ async function renewBytes(path: string, from: number): Promise<void> {
   const file = await open(path, 'r+');
   try {
     const buffer = new Uint8Array(renewalBytes);
-    for (let at = from; ; ) {
+    for (let at = from; ;) {
       const { bytesRead } = await file.read(buffer, 0, buffer.length, at);
       if (bytesRead === 0) break;
-      for (let written = 0; written < bytesRead; ) {
+      for (let written = 0; written < bytesRead;) {
         written += (await file.write(buffer, written, bytesRead - written, at + written)).bytesWritten;
       }
       at += bytesRead;

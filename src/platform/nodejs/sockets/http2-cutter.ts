@@ -43,7 +43,7 @@ export class Http2Cutter {
     let from = 0;
     // Headers that began in an earlier chunk open their stream in this one.
     let opensStream = this.#isOpening && (this.#payloadLeft > 0 || this.#headRead > typeAt);
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       if (this.#payloadLeft > 0) {
         const skipped = Math.min(this.#payloadLeft, chunk.length - at);
         this.#payloadLeft -= skipped;

@@ -31,8 +31,7 @@ export interface Fence {
  * whose key is `holder`.
  */
 export type CampaignOutcome =
-  | { readonly type: 'held'; readonly fence: Fence }
-  | { readonly type: 'occupied'; readonly holder: KeyValue };
+  { readonly type: 'held'; readonly fence: Fence } | { readonly type: 'occupied'; readonly holder: KeyValue };
 
 /**
  * Takes the leadership if there is no leader. Otherwise reads the leader's key. `name` is the candidate's name, for

@@ -35,9 +35,7 @@ export interface QueueEntry {
  * - `lost`: the contender's own key is gone.
  */
 export type QueueOutcome =
-  | { readonly type: 'first' }
-  | { readonly type: 'waiting'; readonly ahead: KeyValue }
-  | { readonly type: 'lost' };
+  { readonly type: 'first' } | { readonly type: 'waiting'; readonly ahead: KeyValue } | { readonly type: 'lost' };
 
 /** Returns the key of a contender: the prefix and its lease, which no other contender has. */
 export function lockKey(prefix: string, lease: LeaseId): string {

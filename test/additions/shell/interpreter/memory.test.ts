@@ -87,7 +87,7 @@ test('a pipe never holds more than its bound, however much is written at once', 
   const bytes = Uint8Array.from({ length: 3 * pipeBytesMax + 5 }, (_, at) => at % 251);
   const writing = pipe.write(bytes);
   const read: number[] = [];
-  for (let isWritten = false; !isWritten; ) {
+  for (let isWritten = false; !isWritten;) {
     isWritten = writing.next().done === true;
     if (isWritten) pipe.endWriting();
     let piece = pipe.read().next().value;

@@ -147,7 +147,7 @@ export class Tap {
   }
 
   #record(replica: number, changes: readonly ReturnType<typeof changeOf>[]): void {
-    for (let start = 0; start < changes.length; ) {
+    for (let start = 0; start < changes.length;) {
       const revision = changes[start]?.revision ?? 0;
       let end = start + 1;
       while (changes[end]?.revision === revision) end += 1;

@@ -60,7 +60,7 @@ function readTree(below = '') {
 
 /** Other threads keep writing, so only two equal readings in a row show a state that has existed. */
 function readImage() {
-  for (let before = null; ; ) {
+  for (let before = null; ;) {
     let now = null;
     try {
       now = real.existsSync(folder) ? readTree() : [];

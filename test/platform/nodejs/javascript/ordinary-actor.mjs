@@ -42,7 +42,7 @@ export default defineActor(import.meta.url, ({ spawn }) => ({
       return performance.now() - startMs;
     },
     async yieldUntil(durationMs) {
-      for (const endMs = Date.now() + durationMs; Date.now() < endMs; ) await new Promise(setImmediate);
+      for (const endMs = Date.now() + durationMs; Date.now() < endMs;) await new Promise(setImmediate);
     },
     draw: async () => [
       Math.random(),

@@ -107,7 +107,7 @@ export class Interpreter {
     this.#silent = silent;
     const chosen = given.words.length > 0 ? given.words.map(Number) : [...this.#group.hosts.keys()];
     const hosts = chosen.map((replica) => this.#group.host(replica));
-    for (let moved = true; moved; ) {
+    for (let moved = true; moved;) {
       moved = false;
       for (const host of hosts) moved = this.#work(host, chosen) || moved;
     }

@@ -86,7 +86,7 @@ export class Channel {
 
   send(bytes: Uint8Array): void {
     try {
-      for (let sent = 0; sent < bytes.length && !this.#control.destroyed; )
+      for (let sent = 0; sent < bytes.length && !this.#control.destroyed;)
         sent += writeSync(this.#fds.control, bytes, sent);
     } catch {
       // The next `receive` finds that it is gone.

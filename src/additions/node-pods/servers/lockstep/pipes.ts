@@ -44,7 +44,7 @@ export function pipeEnds(touch: (resource: Resource) => void): readonly [Resourc
 export function standardInput(next: () => Promise<Uint8Array | null>): Resource {
   const queue = new ByteQueue();
   const read = async (lengthMax: number): Promise<Answer> => {
-    for (let bytes: Uint8Array | null; queue.length === 0 && (bytes = await next()) !== null; ) queue.add(bytes);
+    for (let bytes: Uint8Array | null; queue.length === 0 && (bytes = await next()) !== null;) queue.add(bytes);
     return queue.take(lengthMax);
   };
   return {

@@ -27,7 +27,7 @@ export function readConnectionString(text: string): ConnectionOptions {
 
 function* entriesOfPairs(text: string): Generator<Entry> {
   const pair = /([^=\s]*)\s*(?:(=)\s*(?:'((?:[^'\\]|\\.)*)(')?|((?:[^\s\\]|\\.?)*)))?\s*/sy;
-  for (const whole = text.trimStart(); pair.lastIndex < whole.length; ) {
+  for (const whole = text.trimStart(); pair.lastIndex < whole.length;) {
     const [, keyword = '', equals, quoted, end, bare = ''] = pair.exec(whole) ?? [];
     if (equals === undefined) throw new Error(`missing "=" after "${keyword}" in connection info string`);
     if (quoted !== undefined && end === undefined)

@@ -40,7 +40,7 @@ export class PrivateServer {
       const result = work(own);
       own.#connection?.end();
       own.#process.signal('SIGINT');
-      for (const untilMs = own.#nowMs + waitMsMax; own.#outcome === null; ) own.#advance(untilMs);
+      for (const untilMs = own.#nowMs + waitMsMax; own.#outcome === null;) own.#advance(untilMs);
       if (own.#outcome.type !== 'exited') throw own.#failure();
       return result;
     } finally {

@@ -31,7 +31,7 @@ export function* stepsOf(script: string): Generator<ScriptStep> {
   let sql = '';
   let words: string[] = [];
   let depth = 0;
-  for (let at = 0; at < script.length; ) {
+  for (let at = 0; at < script.length;) {
     const text = tokenAt(script, at);
     at += text.length;
     if (text.startsWith('\\')) yield* commandOf(text);
@@ -59,7 +59,7 @@ export function statementsOf(query: string): readonly (readonly string[])[] {
   let tokens: string[] = [];
   let words: string[] = [];
   let depth = 0;
-  for (let at = 0; at < query.length; ) {
+  for (let at = 0; at < query.length;) {
     const text = tokenAt(query, at);
     at += text.length;
     if (text === ';' && depth === 0) {
@@ -81,7 +81,7 @@ function tokenAt(script: string, at: number): string {
   // Comments nest.
   const marks = /\/\*|\*\//g;
   marks.lastIndex = at + text.length;
-  for (let depth = 1; depth > 0; ) {
+  for (let depth = 1; depth > 0;) {
     const [mark] = marks.exec(script) ?? [];
     if (mark === undefined) return script.slice(at);
     depth += mark === '/*' ? 1 : -1;

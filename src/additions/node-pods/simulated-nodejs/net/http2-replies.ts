@@ -108,7 +108,7 @@ async function send(
   const read = promisify(ownFiles().read);
   const end = range.length < 0 ? Infinity : range.offset + range.length;
   stream.respond(headers, { waitForTrailers: options.waitForTrailers === true });
-  for (let at = range.offset; at < end && stream.writable; ) {
+  for (let at = range.offset; at < end && stream.writable;) {
     const buffer = Buffer.alloc(Math.min(65_536, end - at));
     const count = await read(fd, buffer, 0, buffer.length, at).then(
       ({ bytesRead }) => bytesRead,

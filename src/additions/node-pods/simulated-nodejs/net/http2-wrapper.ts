@@ -67,7 +67,7 @@ function frameCutter(): (chunk: Uint8Array) => readonly Uint8Array[] {
     const parts = [];
     let start = 0;
     leftBytes ??= chunk[0] === preface.firstByte ? preface.bytes : 0;
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       if (leftBytes === 0) {
         length.push(chunk[at++] as number);
         if (length.length < header.lengthBytes) continue;

@@ -52,8 +52,7 @@ interface EtcdSettings {
 }
 
 export type ReadServerFlags =
-  | Exclude<ReadFlags, { readonly type: 'flags' }>
-  | { readonly type: 'serve'; readonly request: ServerRequest };
+  Exclude<ReadFlags, { readonly type: 'flags' }> | { readonly type: 'serve'; readonly request: ServerRequest };
 
 /** The range that kube-apiserver has without the flag. envtest asks for the same. */
 export const usualServiceRange = '10.0.0.0/24';

@@ -39,8 +39,7 @@ export interface Position {
 }
 
 export type ParsedAddress =
-  | { readonly type: 'run'; readonly run: Run }
-  | { readonly type: 'malformed'; readonly message: string };
+  { readonly type: 'run'; readonly run: Run } | { readonly type: 'malformed'; readonly message: string };
 
 /** The fields of the fragment whose values are plain text. The other fields are JSON. */
 const textFields: ReadonlySet<string> = new Set([

@@ -29,8 +29,7 @@ export interface ReplicaView {
 }
 
 export type EntryView =
-  | { readonly type: 'committed' | 'uncommitted'; readonly term: number }
-  | { readonly type: 'missing' | 'compacted' };
+  { readonly type: 'committed' | 'uncommitted'; readonly term: number } | { readonly type: 'missing' | 'compacted' };
 
 export interface LogReader {
   readonly commit: number;

@@ -139,7 +139,7 @@ const classes: Readonly<Record<string, string>> = {
 /** Expands a set of characters: classes, ranges, escape sequences, and `[x*]`, which fills the set up to `length`. */
 function characters(set: string, length = 0): string[] {
   const all: string[] = [];
-  for (let rest = set; rest !== ''; ) {
+  for (let rest = set; rest !== '';) {
     const [whole, name, filler, count] = /^\[(?::(\w+):|(.)\*(\d*))\]/s.exec(rest) ?? [];
     const named = name === undefined ? undefined : classes[name];
     if (name !== undefined && named === undefined) throw new UsageError(`invalid character class '${name}'`);

@@ -101,7 +101,7 @@ function* comm(call: ToolCall): Task<number> {
     return options.has(column) ? [] : ['\t'.repeat(before) + line];
   };
   const lines: string[] = [];
-  for (let at = 0, beside = 0; at < lefts.length || beside < permissions.length; ) {
+  for (let at = 0, beside = 0; at < lefts.length || beside < permissions.length;) {
     const left = lefts[at];
     const right = permissions[beside];
     const order = left === right ? 0 : right === undefined || (left !== undefined && left < right) ? -1 : 1;

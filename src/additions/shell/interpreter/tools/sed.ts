@@ -127,7 +127,7 @@ class SedRun {
     this.#number += 1;
     this.#space = line;
     this.#isChanged = false;
-    for (let at = 0; at < this.#commands.length; ) {
+    for (let at = 0; at < this.#commands.length;) {
       const command = this.#commands[at] as SedCommand;
       if (!(yield* this.#isMeant(command))) {
         at = command.name === '{' ? command.end : at + 1;

@@ -95,7 +95,7 @@ function* showFrom({ stdout }: ToolCall, reader: Reader, { unit, count }: Asked)
  */
 function* follow({ files, machine, stdout }: ToolCall, path: string, seen: number, pauseMs: number): Task<number> {
   if (path === '/dev/null') for (;;) yield { isOver: () => false };
-  for (let shown = seen; ; ) {
+  for (let shown = seen; ;) {
     yield* machine.tasks.sleep(pauseMs);
     const size = attempt(() => files.stat(path).size) ?? 0;
     if (size < shown) shown = 0;

@@ -103,7 +103,7 @@ function* packFile({ files }: ToolCall, writer: Writer, path: string, entry: Tar
   const file = files.open(path, 'r');
   try {
     yield* writer.write(tarHeader(entry));
-    for (let left = entry.size; left > 0; ) {
+    for (let left = entry.size; left > 0;) {
       const bytes = file.read(Math.min(left, readBytesMax)) ?? new Uint8Array(Math.min(left, readBytesMax));
       yield* writer.write(bytes);
       left -= bytes.length;
@@ -156,7 +156,7 @@ function* unpacked(reader: Reader, memory: CommandMemory): Task<Reader> {
  */
 function* exactly(reader: Reader, size: number, mayEnd: boolean): Task<Uint8Array | null> {
   const parts: Uint8Array[] = [];
-  for (let left = size; left > 0; ) {
+  for (let left = size; left > 0;) {
     const bytes = yield* reader.read();
     if (bytes === null) {
       if (mayEnd && left === size) return null;
@@ -183,7 +183,7 @@ function* extractOne(call: ToolCall, reader: Reader, wanted: Wanted, entry: TarE
   let failure = '';
   try {
     if (isTaken && action === 'x') file = place({ ...call, files: call.files.at(folder) }, name, entry);
-    for (let left = entry.size; left > 0; ) {
+    for (let left = entry.size; left > 0;) {
       const bytes = yield* exactly(reader, Math.min(left, readBytesMax), false);
       failure ||= written(file, bytes ?? emptyBytes);
       left -= bytes?.length ?? left;

@@ -142,7 +142,7 @@ function* allButLast({ stdout, memory }: ToolCall, reader: Reader, isBytes: bool
 }
 
 function* headBytes({ stdout }: ToolCall, reader: Reader, bytesMax: number): Task<void> {
-  for (let left = bytesMax; left > 0; ) {
+  for (let left = bytesMax; left > 0;) {
     const bytes = yield* reader.read();
     if (bytes === null) return;
     reader.unread(bytes.subarray(left));
@@ -154,7 +154,7 @@ function* headBytes({ stdout }: ToolCall, reader: Reader, bytesMax: number): Tas
 const newline = 0x0a;
 
 function* headLines({ stdout }: ToolCall, reader: Reader, linesMax: number): Task<void> {
-  for (let left = linesMax; left > 0; ) {
+  for (let left = linesMax; left > 0;) {
     const bytes = yield* reader.read();
     if (bytes === null) return;
     let end = 0;

@@ -25,8 +25,7 @@ import { type CelVariables, MatchConditions, outOfBudget } from '../match-condit
 const policyUnits = 10_000_000;
 
 export type Evaluated =
-  | { readonly type: 'value'; readonly value: CelValue }
-  | { readonly type: 'error'; readonly message: string };
+  { readonly type: 'value'; readonly value: CelValue } | { readonly type: 'error'; readonly message: string };
 
 export class CompiledPolicy {
   readonly conditions: MatchConditions;

@@ -51,7 +51,7 @@ function versionField(revision: number): string {
  */
 export function withoutManagedFields(bytes: Uint8Array): Uint8Array {
   // The resourceVersion comes first, so a comma stands before every other field.
-  for (let at = metadataStart(bytes); bytes[at] === quote; ) {
+  for (let at = metadataStart(bytes); bytes[at] === quote;) {
     const behindName = endOfString(bytes, at);
     const end = endOfValue(bytes, behindName + 1);
     if (behindName - at === managedFieldsName.length && startsAt(bytes, at, managedFieldsName)) {

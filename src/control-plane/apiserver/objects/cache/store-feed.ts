@@ -196,7 +196,7 @@ function* readAt(environment: ObjectEnvironment, at: Revision): Flow<Omit<StoreS
   const keyValues: KeyValue[] = [];
   let revision = at;
   for (const { start, end } of [prefixRange(registryPrefix), prefixRange(allocationPrefix)]) {
-    for (let from = start; ; ) {
+    for (let from = start; ;) {
       const query = rangeQuery({ start: from, end }, { revision, limit: syncPageKeys });
       const reply = yield* readRange(environment, query);
       if (revision === 0) revision = reply.revision;

@@ -32,7 +32,7 @@ export class ReconnectBackoff {
     if (status !== 'running' || sinceMs === undefined) return;
     this.#goneSinceMs.delete(path);
     let attemptAtMs = sinceMs + firstPauseMs;
-    for (let pauseMs = firstPauseMs; attemptAtMs < nowMs; ) {
+    for (let pauseMs = firstPauseMs; attemptAtMs < nowMs;) {
       pauseMs = Math.min(longestPauseMs, pauseMs * multiplier);
       attemptAtMs += pauseMs * (1 + jitter * (2 * this.#random.fraction() - 1));
     }

@@ -143,7 +143,7 @@ export class ExtensionStreams {
  */
 function chunksOf(lines: Uint8Array, countMax: number): readonly Uint8Array[] {
   const chunks: Uint8Array[] = [];
-  for (let start = 0; start < lines.length; ) {
+  for (let start = 0; start < lines.length;) {
     const isLast = chunks.length + 1 >= countMax;
     const end = isLast ? lines.length : lines.indexOf(lineFeed, start + chunkBytesMax) + 1 || lines.length;
     chunks.push(lines.subarray(start, end));

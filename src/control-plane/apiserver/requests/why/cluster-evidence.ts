@@ -94,7 +94,7 @@ export function evidenceOf(environment: RequestEnvironment, gathered: Gathered):
 /** Finds the first write at or after a revision by binary search. */
 function firstWriteFrom(writes: readonly RememberedWrite[], revision: number): RememberedWrite | undefined {
   let low = 0;
-  for (let high = writes.length; low < high; ) {
+  for (let high = writes.length; low < high;) {
     const middle = (low + high) >> 1;
     if ((writes[middle] as RememberedWrite).revision < revision) low = middle + 1;
     else high = middle;

@@ -5,8 +5,7 @@
 import type { ActorSettings, Limits } from './episode.ts';
 
 export type Expected =
-  | { readonly type: 'restart'; readonly minMs: number; readonly maxMs: number }
-  | { readonly type: 'stop' | 'escalate' };
+  { readonly type: 'restart'; readonly minMs: number; readonly maxMs: number } | { readonly type: 'stop' | 'escalate' };
 
 /** A thread takes a moment to run a timer, and an actor to load its module. */
 export const slackMs = 2;

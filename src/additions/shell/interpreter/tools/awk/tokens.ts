@@ -73,7 +73,7 @@ export function unescapedText(text: string): string {
 export function tokensOf(source: string): readonly Token[] {
   const tokens: Token[] = [];
   const add = (type: Token['type'], text: string): void => void tokens.push({ type, text });
-  for (let at = 0; at < source.length; ) {
+  for (let at = 0; at < source.length;) {
     piece.lastIndex = at;
     const [whole = '', number, text, name, parenthesis, other] = piece.exec(source) ?? [];
     at += Math.max(1, whole.length);
