@@ -1,11 +1,11 @@
-# The stages of CI. Each installs what it needs, and runs its steps where only this machine can be reached. Unless it
-# says otherwise, it uses the machine's Node.js, which is version 20. A long stage has parts, such as `threads:2/4`.
+# The stages of CI. Each installs what it needs, and runs its steps where only this machine can be reached. All use
+# the machine's Node.js, which must be version 26. A long stage has parts, such as `threads:2/4`.
 
 commit_stages=(check package platform clusters judges search)
 stages=(
   "${commit_stages[@]}"
   cores simulated:{1..3}/3 threads:{1..4}/4 external:{1..3}/3 browser differential manual:{1..2}/2
-  postgres isolation redis redissuite nodejs buildkit launchers published versions:{1..2}/2 variants layouts:{1..4}/4 imitations
+  postgres isolation redis redissuite nodejs buildkit launchers published variants layouts:{1..4}/4 imitations
   files soak properties scenarios workloads cluster fuzz score mutants counts bugs:{1..12}/12
 )
 # These read no Markdown, so a change of the manual does not outdate their results.
@@ -54,9 +54,7 @@ stage_check() {
 
 stage_package() {
   need_programs
-  use_node 24
   step_with_network npm run manual -- README.md
-  use_node 22
   step_with_network env RUN_WITHIN="$PWD/.ci/alone" npm run package
 }
 
@@ -69,14 +67,12 @@ stage_platform() {
 
 stage_clusters() {
   need_programs
-  use_node 24
   PROPERTY_SEED=$seed tests test/clusters/simulated "${quick[@]}"
   IMITATED_CPUS=2 tests test/clusters/threads "${quick[@]}"
 }
 
 stage_judges() {
   need_programs
-  use_node 24
   tests test/external ! -path '*/browser/*' "${quick[@]}"
   # Chromium takes both CPUs, which would starve the clusters of other tests.
   tests test/external/browser "${quick[@]}"
@@ -84,7 +80,6 @@ stage_judges() {
 }
 
 stage_search() {
-  use_node 24
   for scenario in store cluster workloads; do
     step npm run sim -- --from "$seed" --scenario "$scenario" --seeds 4
   done
@@ -95,26 +90,23 @@ stage_search() {
 stage_cores() {
   need_programs
   export PROPERTY_SEED=$seed SECOND_RUNS=yes
-  tests "${beside_sources[@]}" -name '*.slow.test.ts'
+  tests "${beside_sources[@]}" '(' -name '*.integration.*' -o -name '*.slow.test.ts' ')'
 }
 
 stage_simulated() {
   need_programs
   need_published
-  use_node 24
   PROPERTY_SEED=$seed SECOND_RUNS=yes tests test/clusters/simulated
 }
 
 stage_threads() {
   need_programs
-  use_node 24
   IMITATED_CPUS=2 SECOND_RUNS=yes tests test/clusters/threads
 }
 
 stage_external() {
   need_programs
   need_peers python java
-  use_node 24
   export SECOND_RUNS=yes REDIS_SENTINEL=yes
   tests test/external ! -path '*/browser/*' ! -path '*/nodejs/*' ! -path '*/postgres/*' ! -path '*/redis/*' \
     ! -path '*/buildkit/*' ! -path '*/shells/*' ! -name 'published.*'
@@ -122,14 +114,12 @@ stage_external() {
 
 stage_browser() {
   need_programs
-  use_node 24
   SECOND_RUNS=yes tests test/external/browser
 }
 
 stage_postgres() {
   need_programs
   need_published
-  use_node 24
   tests test/external/postgres ! -name 'isolation.*'
   step_with_network micromamba create --yes --quiet --prefix "$scratch/postgres" --channel conda-forge postgresql
   PG_CONFIG=$scratch/postgres/bin/pg_config SECOND_RUNS=yes tests test/external/postgres ! -name 'isolation.*'
@@ -138,14 +128,12 @@ stage_postgres() {
 stage_isolation() {
   need_copy ISOLATION_SPECS "the isolation specs of this machine's PostgreSQL"
   need_programs
-  use_node 24
   tests test/external/postgres -name 'isolation.*'
 }
 
 stage_redis() {
   need_programs
   need_published
-  use_node 24
   SECOND_RUNS=yes tests test/external/redis ! -name 'suite.*'
   for server in redis valkey; do
     step_with_network micromamba create --yes --quiet --prefix "$scratch/$server" --channel conda-forge "$server-server"
@@ -157,26 +145,22 @@ stage_redissuite() {
   need_copy REDIS_TESTS "the sources of this machine's Redis"
   need_programs
   need tclsh:tcl
-  use_node 24
   tests test/external/redis -name 'suite.*'
 }
 
 stage_nodejs() {
   need_copy NODE_TESTS 'the tests of Node.js'
-  use_node 24
   tests test/external/nodejs
 }
 
 stage_buildkit() {
   need_copy BUILDKIT 'moby/buildkit'
   need_copy PATTERNMATCHER 'moby/patternmatcher'
-  use_node 24
   tests test/external/buildkit
 }
 
 stage_launchers() {
   need_programs
-  use_node 24
   step_with_network npm install --global --ignore-scripts --no-audit --no-fund --prefix "$scratch/managers" \
     npm@11.19.1 pnpm@10.34.11 yarn@1.22.22
   PATH=$scratch/managers/bin:$PATH PROPERTY_SEED=$seed tests test/external/shells
@@ -184,13 +168,11 @@ stage_launchers() {
 
 stage_published() {
   need_published
-  use_node 24
   tests test/external -name 'published.*'
 }
 
 stage_differential() {
   need_programs
-  use_node 24
   step npm run differential -- --requests 5800 --seconds 120 --tries 0
   step npm run differential:controllers -- --only refusals --scenarios 8
   step npm run differential:controllers -- --scenarios 44
@@ -200,7 +182,6 @@ stage_differential() {
 stage_manual() {
   need_commit
   need_programs
-  use_node 24
   if [ "$part" = 1/2 ]; then
     step_with_network npm run manual -- --jobs 2
     step_with_network env SECOND_RUNS=yes RUN_WITHIN="$PWD/.ci/alone" npm run package
@@ -211,21 +192,9 @@ stage_manual() {
 
 # The same tests under other conditions.
 
-stage_versions() {
-  need_programs
-  export PROPERTY_SEED=$seed SECOND_RUNS=yes
-  use_node 22
-  tests test/platform/nodejs/javascript '(' -name 'internals.*' -o -name 'real-work.*' ')'
-  use_node 24
-  tests "${beside_sources[@]}" '(' -name '*.integration.*' -o -name '*.slow.test.ts' ')'
-  use_node 26
-  tests test/{platform/nodejs,additions/node-pods/simulated-nodejs} '(' -path '*/probes/*' -o -name 'internals.*' ')'
-}
-
 stage_variants() {
   need_programs
   export SECOND_RUNS=yes
-  use_node 24
   reads_tests test
   step env VITEST_MAX_WORKERS="$(nproc)" $cpus 4 npm test
   KUBECTL_VERSIONS=oldest tests test/external/kubectl '(' -name 'commands.*' -o -name 'kubectl.*' ')'
@@ -259,37 +228,31 @@ stage_files() {
 }
 
 stage_soak() {
-  use_node 24
   step env THREAD_ENDS_MINUTES=4 npm run soak
 }
 
 stage_properties() {
   need_programs
-  use_node 24
   export PROPERTY_SEED=$seed SECOND_RUNS=yes
   ETCD_REQUESTS=3000 tests test/external/etcd -name 'differential.*'
   FUZZ_REQUESTS=20000 tests test -type f -exec grep --quiet 'fc\.assert' {} ';'
 }
 
 stage_scenarios() {
-  use_node 24
   step npm run sim -- search --from "$seed"
   step npm run sim -- checks --from "$seed"
 }
 
 # These two scenarios find the most bugs for their time.
 stage_workloads() {
-  use_node 24
   step npm run sim -- --from "$seed" --scenario workloads --seeds 250
 }
 
 stage_cluster() {
-  use_node 24
   step npm run sim -- --from "$seed" --scenario cluster --seeds 350
 }
 
 stage_fuzz() {
-  use_node 24
   step node dist/command.js lab fuzz --seed "$seed" --minutes 4
   OWN_CODE_RUNS=100 SECOND_RUNS=yes tests test/clusters/simulated/lab -name 'own-code.*'
 }
@@ -297,26 +260,22 @@ stage_fuzz() {
 # How well the lab finds bugs, and at what cost.
 
 stage_score() {
-  use_node 24
   step node dist/command.js lab score
 }
 
 stage_mutants() {
-  use_node 24
   reads_tests "${beside_sources[@]}" "${quick[@]}" ! -name '*.integration.*'
   step npm run mutants -- --seed "$seed" --count 14 --cpu-seconds 60 --percent-min 20
 }
 
 stage_counts() {
-  use_node 24
   step npm run bench -- counts
 }
 
 stage_bugs() {
   need_programs
   need_published
-  # The runs of a seed differ between releases, for example with their `fetch`.
-  use_node 24.24.0
+  # The runs of a seed can differ between releases of Node.js, for example with their `fetch`. Record them again then.
   step env USER_BUGS_BASELINE=no USER_BUGS_RECORD=check npm run bench -- user-bugs \
     $(basename --suffix .fixed.mjs benchmarks/user-bugs/*.fixed.mjs | this_part)
 }

@@ -24,7 +24,7 @@ begin() {
   trap finish EXIT
   # A missing program fails its tests, which would otherwise be skipped.
   export CI=true REQUIRE_PROGRAMS=yes
-  # Tests start the CLI hundreds of times. With Node.js 22 and newer, this saves a third of each start.
+  # Tests start the CLI hundreds of times. This saves a third of each start.
   export NODE_COMPILE_CACHE=$scratch/compiled
   # They start kubectl even more often, which then needs a quarter less CPU time.
   export GOGC=400
@@ -35,9 +35,9 @@ finish() {
   if grep --quiet 'NOT RUN' "$scratch/steps"; then code=3; fi
   if grep --quiet FAILED "$scratch/steps"; then code=1; fi
   repeat_failures
-  printf '\n%-16s %7s  %-7s  %-7s  %s\n' STAGE SECONDS RESULT NODE.JS STEP
+  printf '\n%-16s %7s  %-7s  %s\n' STAGE SECONDS RESULT STEP
   cat "$scratch/steps"
-  echo "$SECONDS seconds with SEED=$seed"
+  echo "$SECONDS seconds with SEED=$seed on Node.js $(node --version)"
   rm -rf "$scratch"
   exit "$code"
 }
@@ -54,9 +54,7 @@ repeat_failures() {
 
 # note START RESULT TEXT: adds a row to the table.
 note() {
-  local major
-  major=$(node --print 'parseInt(process.versions.node)')
-  printf '%-16s %7d  %-7s  %-7s  %.120s\n' "$stage" $((SECONDS - $1)) "$2" "$major" "$3" >> "$scratch/steps"
+  printf '%-16s %7d  %-7s  %.120s\n' "$stage" $((SECONDS - $1)) "$2" "$3" >> "$scratch/steps"
 }
 
 # step_with_network COMMAND...: runs a command and notes its result. After a failure, the next step runs all the same.
@@ -100,7 +98,7 @@ reads_tests() { :; }
 
 # commands_of STAGE: prints the commands of a stage and the npm scripts that they run, without running anything.
 commands_of() (
-  for each in need_programs need_peers need_copy need_commit need use_node; do eval "$each() { :; }"; done
+  for each in need_programs need_peers need_copy need_commit need; do eval "$each() { :; }"; done
   reads_tests() { test_files "$@"; }
   step_with_network() {
     echo "$@"
@@ -111,7 +109,7 @@ commands_of() (
   run_stage "$1"
 )
 
-# run_stage STAGE: it has a subshell, so that its variables and its version of Node.js end with it.
+# run_stage STAGE: it has a subshell, so that its variables end with it.
 run_stage() {
   local stage=$1 part=1/1 start=$SECONDS code
   if [[ $stage == *:* ]]; then part=${stage#*:}; fi
@@ -149,11 +147,4 @@ need() {
   local pair missing=()
   for pair in "$@"; do command -v "${pair%:*}" > /dev/null || missing+=("${pair#*:}"); done
   [ ${#missing[@]} -eq 0 ] || install_packages "${missing[@]}"
-}
-
-# use_node VERSION: the rest of the stage runs with this version.
-use_node() {
-  local folder=$scratch/node-$1
-  [ -d "$folder" ] || install -D "$(npx --yes --package="node@$1" -c 'node --print process.execPath')" "$folder/node"
-  PATH=$folder:$PATH
 }

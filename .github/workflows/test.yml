@@ -20,7 +20,7 @@ jobs:
     runs-on: ubuntu-latest
     # The stages install packages of Debian, and make network namespaces and containers.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init --volume /tmp
     timeout-minutes: ${{ github.event_name == 'workflow_dispatch' && 350 || 40 }}
     steps:
@@ -51,7 +51,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - run: npm ci
       # Not `npm start -- --once`: PowerShell would remove the two dashes.
