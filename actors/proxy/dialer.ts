@@ -9,6 +9,7 @@ import {
   concatMap,
   endWith,
   filter,
+  groupBy,
   map,
   merge,
   mergeMap,
@@ -38,7 +39,7 @@ export function dialer$(
   context: StreamContext,
 ): Observable<Effect> {
   return eventsOf(inputs$, 'dialer').pipe(
-    Map.groupBy(({ connection }) => connection, { duration: closed$ }),
+    groupBy(({ connection }) => connection, { duration: closed$ }),
     mergeMap((events$) =>
       events$.pipe(
         filter((event) => event.type === 'requested'),
