@@ -101,9 +101,9 @@ test('the databases of node:sqlite are files of the container', async () => {
   seed.close();
   const before = readFileSync(join(folder, 'app/seed.db'));
   await using cluster = await Cluster.start({ ...options, images: imagesIn(folder) });
-  const body = `const { DatabaseSync } = await import('node:sqlite');
+  const body = `const { Database, DatabaseSync } = await import('node:sqlite');
     const rows = (at) => outcome(() => {
-      const db = new DatabaseSync(at);
+      const db = new Database(at);
       db.exec('CREATE TABLE IF NOT EXISTS t (k); INSERT INTO t VALUES (2)');
       return db.prepare('SELECT * FROM t').all().length;
     });
@@ -120,6 +120,22 @@ test('the databases of node:sqlite are files of the container', async () => {
     ['app', 'app/main.cjs', 'app/package.json', 'app/seed.db'].map((name) => join(name)),
   );
   expect(readFileSync(join(folder, 'app/seed.db'))).toEqual(before);
+});
+
+test('mkstemp and openAsBlobSync use the files of the container', async () => {
+  const folder = temporaryProject(app);
+  await using cluster = await Cluster.start({ ...options, images: imagesIn(folder) });
+  const body = `const prefix = __dirname + '/made-';
+    const made = [
+      fs.mkstempSync(prefix),
+      await fs.promises.mkstemp(prefix),
+      await new Promise((resolve) => fs.mkstemp(prefix, (_, file) => resolve(file))),
+    ];
+    for (const { fd, handle } of made) fs.writeSync(fd ?? handle.fd, 'abc');
+    await made[1].handle.close();
+    return made.map(({ path }) => [path.startsWith(prefix), fs.openAsBlobSync(path).size]);`;
+  expect(await resultOf(cluster, evaluating(body))).toEqual(Array(3).fill([true, 3]));
+  expect(readdirSync(join(folder, 'app'))).toEqual(['main.cjs', 'package.json']);
 });
 
 test('a container has the usual folders for logs and temporary files', async () => {

@@ -47,7 +47,7 @@ const modules: Readonly<Record<string, Create>> = {
   'node:child_process': childProcesses,
   'node:cluster': () => refusing('node:cluster', ['fork'], 'child processes', 'give the Deployment more replicas'),
   'node:sqlite': () =>
-    refusing('node:sqlite', ['DatabaseSync'], 'SQLite', 'use sql.js, or leave out the option simulated'),
+    refusing('node:sqlite', ['Database', 'DatabaseSync'], 'SQLite', 'use sql.js, or leave out the option simulated'),
   'node:worker_threads': () => ({
     ...refusing('node:worker_threads', ['Worker'], 'threads', inAnotherPod),
     isMainThread: true,
@@ -78,6 +78,7 @@ const members: Readonly<Record<string, Create>> = {
   'node:http2': (parts) => ({ connect: observedConnect(parts.process) }),
   'node:inspector': () => refusals(['open'], 'the inspector'),
   'node:inspector/promises': () => refusals(['open'], 'the inspector'),
+  'node:net': () => refusals(['BoundSocket'], 'net.BoundSocket', 'pass the address to listen or connect'),
   'node:os': osOf,
   'node:path': (parts) => submodules(parts, 'node:path', ['posix', 'win32']),
   'node:perf_hooks': (parts) => ({
@@ -99,6 +100,7 @@ const members: Readonly<Record<string, Create>> = {
   }),
   'node:vm': () => ({ ...simulatedContexts, ...refusals(['measureMemory'], 'vm.measureMemory') }),
   'node:wasi': () => refusals(['WASI'], 'WASI, which has the files of the machine'),
+  'node:zlib': zipFiles,
 };
 
 /** Other names of a module. */
@@ -126,6 +128,12 @@ function byTable(url: string, real: object): Create | undefined {
   if ((moduleTable.get(url.slice('node:'.length)) ?? 'refused') !== 'refused') return undefined;
   const functions = Object.keys(real).filter((name) => typeof Reflect.get(real, name) === 'function');
   return () => refusals(functions, url);
+}
+
+/** These would open the files of the machine, because Node.js gives them its own `node:fs`. */
+function zipFiles(): object {
+  const refused = (...names: string[]): object => refusals(names, 'ZIP files', 'read the file, and use ZipBuffer');
+  return { ...refused('zipFiles'), ZipFile: refused('open', 'openSync') };
 }
 
 function environmentData(): object {

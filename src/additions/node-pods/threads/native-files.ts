@@ -5,9 +5,12 @@ import v8 from 'node:v8';
 import { replace } from '../../../platform/nodejs/patch.ts';
 import { type PodPaths, textOf } from './pod-paths.ts';
 
+type Database = new (...args: unknown[]) => object;
+
 interface Sqlite {
-  DatabaseSync: new (...args: unknown[]) => object;
-  backup?: (...args: unknown[]) => unknown;
+  Database?: Database;
+  DatabaseSync: Database;
+  backup: (...args: unknown[]) => unknown;
 }
 
 /** The caller must then call `publishPatches`. */
@@ -23,16 +26,14 @@ export function confineNativeFiles(paths: PodPaths): void {
 }
 
 function confineSqlite(paths: PodPaths): void {
-  // Loading the module warns that it is experimental, which does not concern a program that never uses it.
-  const restore = replace(process, 'emitWarning', () => {});
-  const sqlite = process.getBuiltinModule?.('node:sqlite') as Sqlite | undefined;
-  restore();
-  if (sqlite === undefined) return;
+  const sqlite = process.getBuiltinModule('node:sqlite') as unknown as Sqlite;
   const { DatabaseSync, backup } = sqlite;
-  const construct = (own: Sqlite['DatabaseSync'], args: unknown[], target: Sqlite['DatabaseSync']): object =>
+  const construct = (own: Database, args: unknown[], target: Database): object =>
     Reflect.construct(own, withPlace(paths, args, 0), target);
-  replace(sqlite, 'DatabaseSync', new Proxy(DatabaseSync, { construct }));
-  if (backup !== undefined) replace(sqlite, 'backup', (...args) => backup(...withPlace(paths, args, 1)));
+  const confined = new Proxy(DatabaseSync, { construct });
+  // The class has two names, except in the first releases of Node.js 26.
+  for (const name of ['Database', 'DatabaseSync'] as const) if (name in sqlite) replace(sqlite, name, confined);
+  replace(sqlite, 'backup', (...args) => backup(...withPlace(paths, args, 1)));
 }
 
 /** Replaces the location of a database, which is a path or a URI with parameters. See sqlite.org/uri.html. */

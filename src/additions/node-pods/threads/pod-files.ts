@@ -27,7 +27,7 @@ type Use = 'reads' | 'writes' | 'opens';
 const reading = 'access exists lstat opendir readdir readlink realpath stat statfs openAsBlob';
 const watching = 'watch watchFile unwatchFile';
 const writing =
-  'appendFile chmod chown lchmod lchown lutimes mkdir mkdtemp mkdtempDisposable rm rmdir truncate unlink utimes writeFile';
+  'appendFile chmod chown lchmod lchown lutimes mkdir mkdtemp mkdtempDisposable mkstemp rm rmdir truncate unlink utimes writeFile';
 
 /** Streams are not listed, because they call `open`. */
 const uses: Readonly<Record<string, readonly Use[]>> = {
@@ -43,13 +43,13 @@ const uses: Readonly<Record<string, readonly Use[]>> = {
 };
 
 /** These calls act on a symbolic link itself. */
-const keepsLink = /^(?:l(?:stat|chmod|chown|utimes|ink)|readlink|mkdtemp\w*|rm|rmdir|unlink|rename|symlink)$/;
+const keepsLink = /^(?:l(?:stat|chmod|chown|utimes|ink)|readlink|mk[ds]temp\w*|rm|rmdir|unlink|rename|symlink)$/;
 /** These calls report their results in a way of their own, and return no path. */
 const returnsAtOnce = /^(?:exists|watch|watchFile|unwatchFile|openAsBlob)$/;
 
 /** Any other call that changes a path writes to it. */
 const fileUses: readonly (readonly [calls: RegExp, use: FileUse])[] = [
-  [/^(?:mkd|symlink|link)/, 'create'],
+  [/^(?:mkd|mkstemp|symlink|link)/, 'create'],
   [/^(?:rm|unlink|rename)/, 'unlink'],
   [/^l?ch(?:mod|own)$/, 'attributes'],
 ];
@@ -118,7 +118,7 @@ function findArgument(
   if (call === 'symlink' && index === 0 && !isAbsolute(text)) return null;
   const follows = followsLink(call, index, args) || /[\\/]$/.test(text);
   const use = { call, access: accessOf(call, index, args), follows, isOfLoader };
-  if (!call.startsWith('mkdtemp')) return paths.find(args[index], use);
+  if (!/^mk[ds]temp/.test(call)) return paths.find(args[index], use);
   // The prefix is the beginning of a name, even if a folder has that very name.
   const found = text === '' && args[index] !== '' ? null : paths.find(`${text}XXXXXX`, use);
   return found && { ...found, given: text, host: found.host.slice(0, -'XXXXXX'.length) };
@@ -170,7 +170,7 @@ function shownResult(paths: PodPaths, name: string, result: unknown, first: Moun
       ? Buffer.from(paths.show(path.toString(), first.isThroughAlias))
       : paths.show(path, first.isThroughAlias);
   if (name === 'readdir') return withGivenParents(result as readonly unknown[], first);
-  if (name === 'mkdtempDisposable')
+  if (name === 'mkdtempDisposable' || name === 'mkstemp')
     return Object.assign(result as object, { path: show(Reflect.get(result as object, 'path')) });
   return /^(?:realpath|readlink|mkdtemp|mkdir)$/.test(name) ? show(result) : result;
 }
@@ -180,7 +180,7 @@ function withGivenParents(entries: readonly unknown[], { given, host }: MountedP
     if (!(entry instanceof fs.Dirent)) continue;
     const below = relative(host, String(entry.parentPath));
     const parentPath = below === '' ? given : join(given, below);
-    Object.assign(entry, { parentPath }, Object.hasOwn(entry, 'path') && { path: parentPath });
+    Object.assign(entry, { parentPath });
   }
   return entries;
 }

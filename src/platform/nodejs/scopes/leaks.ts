@@ -49,7 +49,7 @@ const ticksMax = 3;
 const tickFramesMax = 14;
 const stacksOfTicks = new WeakMap<object, readonly CapturedStack[]>();
 
-/** Versions of Node.js that know this option do not slow down promises for the hook. */
+/** With this option, the hook does not slow down promises. */
 const hook = createHook({ init: onResource, trackPromises: false } as HookCallbacks);
 
 export function watchResources(): Restore {

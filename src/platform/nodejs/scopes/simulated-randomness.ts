@@ -24,6 +24,8 @@ export function simulateRandomness(): readonly Restore[] {
     patch(crypto, 'randomFill', randomFill),
     patch(crypto, 'randomFillSync', randomFill),
     patch(crypto, 'randomUUID', uuid),
+    // Node.js 26.0 lacks it.
+    ...('randomUUIDv7' in crypto ? [patch(crypto, 'randomUUIDv7', timeOrderedUuid)] : []),
     patch(crypto.webcrypto, 'randomUUID', uuid),
     patch(crypto.webcrypto, 'getRandomValues', ({ random }, _, real) => fill(random(), unscoped(real) as Bytes)),
   ];
@@ -52,6 +54,12 @@ function integer(random: Random, _: number, [first, second]: readonly [number, n
 function uuid({ random }: Simulated): string {
   const hex = (length: number): string => random().text(length, hexDigits);
   return `${hex(8)}-${hex(4)}-4${hex(3)}-${random().text(1, '89ab')}${hex(3)}-${hex(12)}`;
+}
+
+/** RFC 9562 §5.7: version 7 begins with 48 bits of milliseconds. */
+function timeOrderedUuid(simulated: Simulated): string {
+  const time = Math.floor(simulated.now().wallMs).toString(16).padStart(12, '0');
+  return `${time.slice(0, 8)}-${time.slice(8)}-7${uuid(simulated).slice(15)}`;
 }
 
 function fill(random: Random, target: Bytes): Bytes {

@@ -87,11 +87,24 @@ test('measurements and new contexts repeat with the seed', async () => {
   expect(await logsOf(program)).toEqual([first]);
 });
 
+test('a UUID of version 7 has the simulated time, and repeats with the seed', async () => {
+  const program = "console.log(require('node:crypto').randomUUIDv7(), Date.now())";
+  const [first] = await logsOf(program);
+  const [uuid, nowMs] = first.split(' ');
+  expect(uuid).toMatch(/^[\da-f]{8}-[\da-f]{4}-7[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/);
+  expect(Number.parseInt(uuid.slice(0, 13).replace('-', ''), 16)).toBe(Number(nowMs));
+  expect(await logsOf(program)).toEqual([first]);
+});
+
 test('calls that would reach the machine or the objects of the cluster are refused', async () => {
   const calls = [
     "require('node:v8').writeHeapSnapshot()",
     "new (require('node:wasi').WASI)({ version: 'preview1' })",
     "require('node:trace_events').createTracing({ categories: ['node'] })",
+    "new (require('node:sqlite').Database)(':memory:')",
+    "new (require('node:net').BoundSocket)({ host: '127.0.0.1' })",
+    "require('node:zlib').ZipFile.openSync('a.zip')",
+    "require('node:zlib').zipFiles([])",
     "process.binding('fs').existsSync('.')",
     'process.report.writeReport()',
     "Object.defineProperty(Object.prototype, 'type', { get() {} })",
