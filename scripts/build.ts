@@ -13,6 +13,7 @@ import { writeBundles } from './bundle-parts.ts';
 import { compressedDescriptions } from './descriptions.ts';
 import { completeMark, isFresh } from './fresh-build.ts';
 import { writeBrowserBundles } from './page-bundles.ts';
+import { reflectFirst } from './reflect-first.ts';
 import { requiredBuiltins } from './required-builtins.ts';
 import { sharedRxjs } from './shared-rxjs.ts';
 import { threadEntries } from './thread-entries.ts';
@@ -136,7 +137,7 @@ async function writeEntryPoints(): Promise<void> {
     outdir: 'dist',
     splitting: true,
     alias: { msgpackr: msgpackrFiles },
-    plugins: [requiredBuiltins, sharedRxjs(rxjsFolder)],
+    plugins: [reflectFirst, requiredBuiltins, sharedRxjs(rxjsFolder)],
     external: [...(common.external ?? []), 'rxjs/*', 'vitest'],
   });
 }

@@ -295,6 +295,8 @@ test('when the history of the store is lost, watches end and the cache is read a
   harness.store.isWatchStalled = true;
   harness.create(maps, configMap('two'));
   harness.create(maps, configMap('three'));
+  // The watcher has been announced and not pulled, so it counts as slow.
+  harness.store.mvcc.watches.takeReady();
   harness.store.mvcc.compact(harness.store.mvcc.revision);
   harness.store.isWatchStalled = false;
   harness.settle(100);

@@ -46,7 +46,8 @@ function serve(pod: Pod, forward: Forward, event: ListenerEvent): void {
     forward.port.allow(1);
     pod.heard += Buffer.from(event.bytes).toString();
     const said = pod.answer(pod.heard);
-    if (said !== '') forward.port.arrived(utf8(said));
+    // The reply of a pod comes from another thread.
+    if (said !== '') setImmediate(() => forward.port.arrived(utf8(said)));
   }
 }
 
@@ -131,18 +132,18 @@ test('a 101 response to a plain request fails, and is reported to the client onc
 });
 
 test.each([
-  ['a length', 'Content-Length: 6', 'abcdef', { 'content-length': '6' }],
-  ['chunks', 'Transfer-Encoding: chunked', '3\r\nabc\r\n3\r\ndef\r\n0\r\n\r\n', {}],
-])('an upgrade with a body of %s reaches the port whole', async (_, header, body, headers) => {
+  ['a length', 'Content-Length: 6', 'abcdef', 4, { 'content-length': '6' }],
+  ['chunks', 'Transfer-Encoding: chunked', '3\r\nabc\r\n3\r\ndef\r\n0\r\n\r\n', 8, {}],
+])('an upgrade with a body of %s reaches the port whole', async (_, header, body, cut, headers) => {
   let hasResponse = false;
   const pod = podThat((heard) => {
     if (hasResponse || !heard.endsWith(body)) return heard.endsWith('after') ? 'bye' : '';
     hasResponse = true;
     return `${switching}\r\n`;
   });
-  const socket = say(await listen(pod, headers), `${upgrading}${header}\r\n\r\n${body.slice(0, 4)}`);
-  await expect.poll(() => pod.heard).toContain(body.slice(0, 4));
-  socket.write(body.slice(4));
+  const socket = say(await listen(pod, headers), `${upgrading}${header}\r\n\r\n${body.slice(0, cut)}`);
+  await expect.poll(() => pod.heard).toContain(body.slice(0, cut));
+  socket.write(body.slice(cut));
   let heard = '';
   for await (const part of socket) {
     heard += String(part);
@@ -153,4 +154,13 @@ test.each([
   const [head = ''] = pod.heard.split('\r\n\r\n', 1);
   expect(head).toContain(header.toLowerCase());
   expect(pod.heard.slice(head.length + 4)).toBe(`${body}after`);
+});
+
+test('a port that switches protocols before the body has ended fails the upgrade', async () => {
+  const port = await listen(
+    podThat((heard) => (heard.endsWith('abcd') ? `${switching}\r\n` : '')),
+    { 'content-length': '6' },
+  );
+  const heard = await text(say(port, `${upgrading}Content-Length: 6\r\n\r\nabcd`));
+  expect(heard).toMatch(/^HTTP\/1\.1 503 .*before the request had ended$/s);
 });

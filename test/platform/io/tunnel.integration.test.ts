@@ -5,6 +5,7 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { connect as connectTls } from 'node:tls';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { WorkerConnections } from '../../../src/additions/containers/programs/worker-connections.ts';
 import type { ClusterCertificates } from '../../../src/cluster/topology/identity.ts';
@@ -155,6 +156,16 @@ test.each([
 ])('%s is refused', async (_what, groups, podHost) => {
   const client = await reach((socket) => socket.end('reached'), groups, podHost);
   await expect(text(client)).rejects.toThrow('ECONNRESET');
+});
+
+test('an upgrade whose body is still arriving is disconnected, and the tunnel goes on', async () => {
+  const { certificate: cert, key } = await makeClientCertificate(certificates, 'machine', [group]);
+  const client = connectTls({ ...tunnel, cert, key, ca: certificates.authority }).on('error', () => {});
+  client
+    .resume()
+    .write('GET / HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: a\r\nContent-Length: 6\r\n\r\nab');
+  await new Promise((resolve) => client.on('close', resolve));
+  expect(await text(await reach((socket) => socket.end('hello')))).toBe('hello');
 });
 
 test('a single-use address forwards to a pod and accepts no second client', async () => {

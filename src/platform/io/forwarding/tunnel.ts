@@ -52,13 +52,16 @@ function listen(options: TunnelCommand, sockets: Set<Socket>, tell: (event: Tunn
     else return target;
     return null;
   };
-  server.on('upgrade', ({ url = '', headers }, stream, first) => {
+  server.on('upgrade', ({ url = '', headers, complete }, stream, first) => {
+    // No request of a tunnel has a body. While one is arriving, the stream is no socket.
+    if (!complete) return void stream.on('error', ignore).destroy();
     const client = stream as TLSSocket;
     const isForDatagrams = headers.upgrade === datagramProtocol;
     const target = admit(client, (isForDatagrams ? datagramTarget(url) : null) ?? '');
-    if (target !== null) exchangeDatagrams(client, first, target);
+    return target === null ? undefined : exchangeDatagrams(client, first, target);
   });
-  server.on('connect', ({ url = '' }, stream, first) => {
+  server.on('connect', ({ url = '', complete }, stream, first) => {
+    if (!complete) return void stream.on('error', ignore).destroy();
     const client = stream as TLSSocket;
     const target = admit(client, url);
     if (target === null) return undefined;

@@ -10,14 +10,12 @@ import { switchedHeaders } from '../../../kubernetes/http/forwarding.ts';
 import type { HttpHeaders } from '../../../kubernetes/ports/listener-port.ts';
 import { writeRawHead, writeRawResponse } from './raw-response.ts';
 
-const noBytes = Buffer.alloc(0);
-
 export class PassedUpgrade {
   readonly #request: IncomingMessage;
   readonly #socket: Socket;
   /** Called if the response of the server cannot be forwarded and the client has received no response yet. */
   readonly #failed: (error: Error) => void;
-  #head: Buffer;
+  readonly #head: Buffer;
   hasResponded = false;
 
   constructor(request: IncomingMessage, socket: Socket, head: Buffer, failed: (error: Error) => void) {
@@ -47,21 +45,15 @@ export class PassedUpgrade {
     upstream.on('response', (response) =>
       this.#pass(response, () => this.#refused(response, refusalHeaders(response))),
     );
-    const { 'transfer-encoding': encoding, 'content-length': length } = this.#request.headers;
-    if (encoding === undefined && length === undefined) upstream.end();
-    else this.#sendBody(upstream);
+    // The server can refuse before the body has come.
+    if (!this.#request.complete) upstream.flushHeaders();
+    if (this.#hasBody) this.#request.pipe(upstream);
+    else upstream.end();
   }
 
-  /**
-   * Node.js leaves the body of such a request on its socket, without decoding it. So the body is forwarded unchanged,
-   * including its framing, before the server has accepted.
-   */
-  #sendBody(upstream: ClientRequest): void {
-    upstream.flushHeaders();
-    upstream.chunkedEncoding = false;
-    if (this.#head.length > 0) upstream.write(this.#head);
-    this.#head = noBytes;
-    this.#socket.pipe(upstream);
+  get #hasBody(): boolean {
+    const { headers } = this.#request;
+    return 'transfer-encoding' in headers || 'content-length' in headers;
   }
 
   /** Responds to the client without the server. */
@@ -93,6 +85,7 @@ export class PassedUpgrade {
   }
 
   #switched({ rawHeaders }: IncomingMessage, port: Duplex, ahead: Buffer): void {
+    if (!this.#request.complete) throw new Error('the server switched protocols before the request had ended');
     const headers = switchedHeaders(rawHeaders);
     this.hasResponded = true;
     const socket = this.#socket;
@@ -100,7 +93,6 @@ export class PassedUpgrade {
     if (ahead.length > 0) socket.write(ahead);
     if (this.#head.length > 0) port.write(this.#head);
     port.on('error', () => socket.destroy());
-    socket.unpipe();
     socket.pipe(port).pipe(socket);
   }
 }

@@ -279,7 +279,7 @@ describe('corrupt layers are rejected and leave nothing behind', () => {
     ['another digest', ['x', good, digestOf(Buffer.from('other'))], /the layer is sha256:\w+, which is not the digest/],
     ['another content', ['x', good, digestOf(good), digestOf(Buffer.from('other'))], /the unpacked layer is sha256/],
     ['no archive', ['x', Buffer.from('hello'.repeat(1_000))], /./],
-    ['a header that was changed', ['x', spoilt], /checksum/],
+    ['a header that was changed', ['x', spoilt], /Unrecognized archive format/],
     ['an archive that was cut', ['x', good.subarray(0, 5_000)], /./],
     ['no gzip', ['x', good, digestOf(good), digestOf(good), 'gzip'], /incorrect header/],
     [
