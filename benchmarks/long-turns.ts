@@ -5,6 +5,7 @@
  * The probe shares its thread with the client that reads the large answer, and it also waits for the start of a new
  * master. So a note tells the most CPU time that the first master itself had during one probe.
  */
+
 import { get } from 'node:https';
 import type { Worker } from 'node:worker_threads';
 import { Cluster } from '../src/index.ts';
