@@ -11,9 +11,9 @@ export interface Result {
   readonly output: string;
 }
 
-const version = 'the folder `test` of Node.js 24.12.0, as in the repository denoland/node_test at commit 170b25ab';
+const version = 'the folder `test` of Node.js 26.5.1, as in the repository denoland/node_test at commit f287abd8';
 /** That of the sample's files and their harness. */
-const digest = 'f75eb47239d926ee069c4185d79a0dc1893c81237b3dda8d89c7416f9d0876bf';
+const digest = 'b88eee50793b367eda4f381cc576a4166ee8f79fd0c7d178e0c55affd6bf8c19';
 const testsPerProcess = 40;
 const processes = 2;
 /** Only a test that blocks its thread takes this long. */

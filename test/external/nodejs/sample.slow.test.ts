@@ -21,7 +21,7 @@ describe.runIf(source !== '')('the tests of Node.js', () => {
 
   beforeAll(() => {
     project = realpathSync(mkdtempSync(join(tmpdir(), 'threemaster-nodejs-')));
-    expect(process.version, 'the results in sample.txt are those of Node.js 24').toMatch(/^v24\./);
+    expect(process.version, 'the results in sample.txt are those of Node.js 26').toMatch(/^v26\./);
     copyTests(source, names, project);
   });
 
