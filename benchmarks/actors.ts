@@ -21,6 +21,6 @@ export async function benchActors(): Promise<Figure[]> {
 }
 
 function measure(...args: string[]): Figure[] {
-  const command = ['scripts/run.mjs', 'benchmarks/actors/run.ts', ...args];
+  const command = ['benchmarks/actors/run.ts', ...args];
   return JSON.parse(execFileSync(process.execPath, command, { encoding: 'utf8' })) as Figure[];
 }

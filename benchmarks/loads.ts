@@ -29,7 +29,7 @@ export async function benchLoads(): Promise<Figure[]> {
 async function measure(root: string, { start }: Load): Promise<{ readonly value: number; readonly note: string }> {
   await using cluster = new LoadedCluster(root);
   using clients = new Clients(await cluster.begin());
-  const second = spawn(process.execPath, ['scripts/run.mjs', 'benchmarks/second-client.ts'], {
+  const second = spawn(process.execPath, ['benchmarks/second-client.ts'], {
     stdio: ['pipe', 'pipe', 'inherit'],
   });
   const lines = createInterface(second.stdout)[Symbol.asyncIterator]();

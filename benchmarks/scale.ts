@@ -74,7 +74,7 @@ function growthOf(figures: readonly Figure[]): Figure[] {
 
 /** Returns the figures up to the step that failed, if one did. */
 function measure(root: string, scenario: ScaleScenario): Figure[] {
-  const args = ['scripts/run.mjs', 'benchmarks/scale-run.ts', resolve(root), JSON.stringify(scenario)];
+  const args = ['benchmarks/scale-run.ts', resolve(root), JSON.stringify(scenario)];
   const { stdout, status } = spawnSync(process.execPath, args, {
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'inherit'],

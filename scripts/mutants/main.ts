@@ -144,7 +144,7 @@ function report(): void {
 }
 
 function build(): void {
-  const built = node(['scripts/run.mjs', 'scripts/build.ts', 'none']);
+  const built = node(['scripts/build.ts', 'none']);
   if (built.status !== 0) throw new Error(`the build failed: ${built.stderr}`);
 }
 

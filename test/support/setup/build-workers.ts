@@ -8,5 +8,5 @@ const folders = ['test/support/workers', 'test/clusters/scenarios/workers'];
 export default function setup({ name }: TestProject): void {
   // The quick tests start no thread of their own, so the build of `npm ci` is enough for them.
   if (isFresh(folders) || (name === 'fast' && isFresh([]))) return;
-  execFileSync(process.execPath, ['scripts/run.mjs', 'scripts/build.ts', ...folders], { stdio: 'inherit' });
+  execFileSync(process.execPath, ['scripts/build.ts', ...folders], { stdio: 'inherit' });
 }
