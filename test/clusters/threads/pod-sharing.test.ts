@@ -134,7 +134,7 @@ test('mkstemp and openAsBlobSync use the files of the container', async () => {
     for (const { fd, handle } of made) fs.writeSync(fd ?? handle.fd, 'abc');
     await made[1].handle.close();
     return made.map(({ path }) => [path.startsWith(prefix), fs.openAsBlobSync(path).size]);`;
-  expect(await resultOf(cluster, evaluating(body))).toEqual(Array(3).fill([true, 3]));
+  expect(await resultOf(cluster, evaluating(body))).toEqual(Array.from({ length: 3 }, () => [true, 3]));
   expect(readdirSync(join(folder, 'app'))).toEqual(['main.cjs', 'package.json']);
 });
 
