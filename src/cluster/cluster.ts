@@ -191,7 +191,8 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Resolves when an object, such as `pod/web`, no longer exists. Rejects with WaitTimeoutError.
+   * Resolves when an object, such as `pod/web`, no longer exists, or has been replaced by another one with the same
+   * name since this call. Rejects with WaitTimeoutError.
    * @example await cluster.waitForDeleted('pod/web');
    */
   waitForDeleted(reference: string, options?: WaitOptions): Promise<void> {

@@ -72,12 +72,21 @@ function rejectionText(last: KubernetesObject | undefined): string {
   return `the predicate returned false for the latest version, ${rest}`;
 }
 
-/** Resolves when no object with that name exists. Rejects with WaitTimeoutError. */
+/**
+ * Resolves when the object is gone, even if another one has taken its name, as `kubectl wait --for=delete` does.
+ * Rejects with WaitTimeoutError.
+ */
 export function waitUntilDeleted(client: ProgramClient, reference: string, options: WaitOptions = {}): Promise<void> {
+  const whole = new Deadline(client.parts.fabric, options.timeoutMs ?? waitTimeoutMs);
+  let first: KubernetesObject | undefined;
   return waitWhileObstructed(client, `${reference} to be deleted`, options, async (deadline) => {
     try {
       const last = await client.api.get(reference, { ...options, ...remainderOf(deadline) });
-      await untilChanged(client, reference, last, Math.min(Math.ceil(deadline.remainingMs), rereadMs));
+      first ??= last;
+      if (last.metadata.uid !== first.metadata.uid) return null;
+      // Time must be left for another read, because only a read can end the wait.
+      const watchMs = Math.min(Math.floor(whole.remainingMs / 2), rereadMs);
+      if (watchMs > 0) await untilChanged(client, reference, last, watchMs);
       const { finalizers = [], deletionTimestamp } = last.metadata;
       if (deletionTimestamp === undefined) return { last, why: 'nobody has requested its deletion' };
       return {

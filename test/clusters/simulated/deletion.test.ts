@@ -1,4 +1,5 @@
 /** Each finalizer that the cluster adds has a controller that removes it. */
+import { NEVER } from 'rxjs';
 import { expect, test, vi } from 'vitest';
 import { deletableResources } from '../../../src/control-plane/controllers/served-resources.ts';
 import { Cluster } from '../../../src/index.ts';
@@ -85,4 +86,33 @@ test('a wait for a deletion sends few requests, and still ends soon after it', a
   const goneMs = cluster.nowMs();
   await deleted;
   expect(cluster.nowMs() - goneMs).toBeLessThan(50);
+});
+
+test('a wait for a deletion ends although another object takes the name at once', async () => {
+  await using cluster = await Cluster.start(options);
+  const held = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'held' } };
+  await cluster.api.create(held);
+  const deleted = cluster.waitForDeleted('configmap/held', { timeoutMs: 2_000 });
+  await cluster.sleep(1_200);
+  await cluster.api.delete('configmap/held');
+  await cluster.api.create(held);
+  await expect(deleted).resolves.toBeUndefined();
+});
+
+test.each([0, 30, 1_030])('a wait for a deletion keeps its timeout of %d ms', async (timeoutMs) => {
+  await using cluster = await Cluster.start(options);
+  await cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'stays' } });
+  const startMs = cluster.nowMs();
+  await expect(cluster.waitForDeleted('configmap/stays', { timeoutMs })).rejects.toThrow('nobody has requested');
+  expect(cluster.nowMs() - startMs).toBeLessThan(timeoutMs + 10);
+});
+
+test('a short wait notices a deletion that its watch does not show', async () => {
+  await using cluster = await Cluster.start(options);
+  await cluster.api.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'brief' } });
+  vi.spyOn(cluster.api, 'watch').mockReturnValue(NEVER);
+  const deleted = cluster.waitForDeleted('configmap/brief', { timeoutMs: 300 });
+  await cluster.sleep(280);
+  await cluster.api.delete('configmap/brief');
+  await expect(deleted).resolves.toBeUndefined();
 });
