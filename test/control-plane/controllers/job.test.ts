@@ -205,7 +205,7 @@ test('failed pods are replaced with exponential backoff, which a success resets'
   ]);
 });
 
-test('pods that have succeeded and are counted are read only after a failure, and keep their names', () => {
+test('pods that have succeeded and are counted are left out, but cancel a back-off and keep their names', () => {
   const own = { 'batch.kubernetes.io/controller-uid': 'job' };
   const subject = job({ selector: { matchLabels: own } }, { succeeded: 1 });
   const counted = (name: string, status: PodStatus, labels: object = own): Pod =>
@@ -217,7 +217,11 @@ test('pods that have succeeded and are counted are read only after a failure, an
   };
   const success = counted('success', ended('Succeeded', 0));
   expect(claimed(success, counted('relabelled', ended('Succeeded', 0), {}))).toEqual(['relabelled']);
-  expect(claimed(success, counted('failure', ended('Failed')))).toEqual(['success', 'failure']);
+  expect(claimed(success, counted('failure', ended('Failed')))).toEqual(['failure']);
+  const failures = [30_000, 4_000].map((agoMs) => counted(`failure-${agoMs}`, ended('Failed', 1, agoMs)));
+  const waitMs = (successAgoMs: number) =>
+    reconcile(subject, [counted('success', ended('Succeeded', 0, successAgoMs)), ...failures]).requeueAfterMs;
+  expect([60_000, 9_000, 4_000].map(waitMs)).toEqual([16_000, 6_000, undefined]);
   const namesOf = (pods: readonly Pod[]) =>
     createdOf(reconcile(subject, pods), 'pods').map(({ metadata }) => metadata.name ?? '');
   // The same random numbers give the same names first.

@@ -16,7 +16,7 @@ import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import { type Cache, type CacheChange, type Caches, sidesOf } from '../controller.ts';
 import { ownerKeys } from '../owner-keys.ts';
 import { claim, controllerIndex } from '../ownership.ts';
-import { hasFailed, hasSucceeded, isTracked } from './pods.ts';
+import { hasSucceeded, isTracked } from './pods.ts';
 import type { JobObserved, JobPods } from './reconcile.ts';
 
 export interface JobKinds {
@@ -62,18 +62,16 @@ function isSettled(pod: Pod): boolean {
 }
 
 /**
- * Leaves out the settled pods if nothing depends on them, so that a Job with many completions does not slow down as it
- * advances. They matter after a failure, whose back-off a success cancels, and with a manual selector.
+ * Leaves out the settled pods, so that a Job with many completions does not slow down as it advances. With a manual
+ * selector they stay, because it may not match them.
  */
 function podsOf(job: Job, pods: Cache<Pod>): JobPods {
   const selector = selectorOf(job);
   const isNameTaken = (name: string): boolean => pods.get(`${namespaceOf(job)}/${name}`) !== undefined;
-  if (formatLabelSelector(selector) === `${uidLabel}=${uidOf(job)}`) {
-    const unsettled = claim(job, selector, pods, unsettledIndex);
-    const hasFailure = [...unsettled.owned, ...unsettled.adopted].some((pod) => hasFailed(job, pod));
-    if (!hasFailure) return { claim: unsettled, isNameTaken };
-  }
-  return { claim: claim(job, selector, pods), isNameTaken };
+  if (formatLabelSelector(selector) !== `${uidLabel}=${uidOf(job)}`)
+    return { claim: claim(job, selector, pods), isNameTaken, settled: () => [] };
+  const settled = (): readonly Pod[] => pods.by(controllerIndex, uidOf(job)).filter(isSettled);
+  return { claim: claim(job, selector, pods, unsettledIndex), isNameTaken, settled };
 }
 
 function ownerOf(pod: Pod, caches: Caches<JobKinds>): Job | undefined {

@@ -21,8 +21,10 @@ export interface PodChange {
 }
 
 export interface PodView {
-  /** All pods of the job. */
+  /** The pods of the Job, except for those that `settled` returns. */
   readonly pods: readonly Pod[];
+  /** Returns the other pods, which have succeeded and have been counted. They can be many. */
+  readonly settled: () => readonly Pod[];
   readonly active: readonly Pod[];
   /** Pods that are being deleted and have not finished. */
   readonly terminating: readonly Pod[];
@@ -40,12 +42,12 @@ export function podChange(job: Job, view: PodView, tally: Tally, backoffMs: numb
   if (missing <= 0) return nothing;
   const count = Math.min(missing, jobBurst);
   if (!isIndexed(job)) {
-    const waitMs = backoffInMs(job, view.pods, backoffMs, nowMs);
+    const waitMs = backoffInMs(job, view.pods, view.settled, backoffMs, nowMs);
     return waitMs > 0 ? { ...nothing, waitMs } : { ...nothing, creations: new Array<null>(count).fill(null) };
   }
   const busy = new Set([...active, ...(onlyReplacesFailed ? terminating : [])].map(indexOf));
   if (job.spec.backoffLimitPerIndex !== undefined) return independentIndexes(job, tally, busy, count, backoffMs, nowMs);
-  const waitMs = backoffInMs(job, view.pods, backoffMs, nowMs);
+  const waitMs = backoffInMs(job, view.pods, view.settled, backoffMs, nowMs);
   if (waitMs > 0) return { ...nothing, waitMs };
   const creations: number[] = [];
   // A Job can have 2^31 completions, so only the needed indexes are generated.

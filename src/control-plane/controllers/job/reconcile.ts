@@ -44,8 +44,8 @@ import {
 import { isSameStatus, jobStatus } from './status.ts';
 import { failuresWith, type Tally, tallyOf } from './tally.ts';
 
-export interface JobPods {
-  /** May lack pods that have succeeded and have been counted. */
+export interface JobPods extends Pick<PodView, 'settled'> {
+  /** Lacks the pods that `settled` returns. */
   readonly claim: Claim<Pod>;
   readonly isNameTaken: (name: string) => boolean;
 }
@@ -74,7 +74,7 @@ export function reconcileJobKey(observed: JobObserved, context: ReconcileContext
 
 function reconcileJob(
   job: Job,
-  { claim: claimed, isNameTaken }: JobPods,
+  { claim: claimed, isNameTaken, settled }: JobPods,
   context: ReconcileContext,
   timing: JobTiming,
 ): Plan {
@@ -82,7 +82,7 @@ function reconcileJob(
   if (managedBy !== ownManager) return nothingToDo;
   const pods = [...claimed.owned, ...claimed.adopted];
   if (isJobFinished(job)) return plan([pods.filter(isTracked).map(untrack)]);
-  const view: PodView = { pods, active: pods.filter(isActive), terminating: pods.filter(isTerminating) };
+  const view: PodView = { pods, settled, active: pods.filter(isActive), terminating: pods.filter(isTerminating) };
   const { wallMs } = context;
   const counted = tallyOf(job, pods, view.active, null);
   const given = targetOf(job, pods, view.active, counted, wallMs);

@@ -208,13 +208,25 @@ const workloads: readonly GrowthCase[] = [
     },
   },
   {
-    name: 'the completions of a Job with one pod at a time',
+    name: 'the completions of a Job with one pod at a time, after a failure',
     largeSize: 250,
     controllers: ['job-controller', 'node-controller'],
     objectsPerNode: 2_000,
     stages: (objects) => {
-      const job = objectOf('batch/v1', 'Job', { completions: objects.size, template: jobTemplate });
-      return { completion: [() => objects.cluster.apply(job), objects.counts('job', 'succeeded')] };
+      const { api } = objects.cluster;
+      // The Job adopts a pod that has failed, and keeps it to the end.
+      const annotations = { ...jobTemplate.metadata.annotations, 'threemaster.dev/exit-code': '1' };
+      const failure = objectOf('v1', 'Pod', jobTemplate.spec, 'failed', { metadata: { name: 'failed', annotations } });
+      const job = objectOf('batch/v1', 'Job', { completions: objects.size, suspend: true, template: jobTemplate });
+      const adopt = async (): Promise<void> => {
+        const { labels } = (await api.create(job)).metadata;
+        await api.patch('pod/failed', { metadata: { labels } });
+      };
+      return {
+        failure: [() => api.create(failure), async () => (await api.list('pods'))[0]?.status?.phase === 'Failed'],
+        adoption: [adopt, async () => (await api.list('job'))[0]?.status?.failed === 1],
+        completion: [() => api.patch('job/web', { spec: { suspend: false } }), objects.counts('job', 'succeeded')],
+      };
     },
   },
   {
