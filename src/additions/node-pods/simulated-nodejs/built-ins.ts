@@ -90,7 +90,11 @@ const members: Readonly<Record<string, Create>> = {
   'node:timers': (parts) => submodules(parts, 'node:timers', ['promises']),
   'node:trace_events': () => refusals(['createTracing'], 'trace events'),
   'node:util': (parts) =>
-    Object.assign(submodules(parts, 'node:util', ['types']), { deprecate: ownDeprecate(() => ownProcess(parts)) }),
+    Object.assign(submodules(parts, 'node:util', ['types']), {
+      deprecate: ownDeprecate(() => ownProcess(parts)),
+      // These keep the timers that they have found when Node.js loaded them, and `throttle` reads the clock of libuv.
+      ...refusals(['debounce', 'throttle'], 'util.debounce and util.throttle', 'use a package such as lodash'),
+    }),
   'node:v8': (parts) => ({
     promiseHooks: ownPromiseHooks(parts.process),
     setFlagsFromString: (flags: string) =>

@@ -105,6 +105,8 @@ test('calls that would reach the machine or the objects of the cluster are refus
     "new (require('node:net').BoundSocket)({ host: '127.0.0.1' })",
     "require('node:zlib').ZipFile.openSync('a.zip')",
     "require('node:zlib').zipFiles([])",
+    "require('node:util').debounce(() => {}, 1)",
+    "require('node:util').throttle(() => {}, 1, 1)",
     "process.binding('fs').existsSync('.')",
     'process.report.writeReport()',
     "Object.defineProperty(Object.prototype, 'type', { get() {} })",
