@@ -24,9 +24,9 @@ const compilerOptions = [
   '--noUncheckedIndexedAccess',
   '--noImplicitOverride',
   '--target',
-  'es2022',
+  'es2024',
   '--lib',
-  'es2023,esnext.disposable',
+  'es2024,esnext.disposable',
 ];
 const resolutions = [
   ['--module', 'nodenext'],

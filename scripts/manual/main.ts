@@ -79,7 +79,7 @@ function install(): void {
   const archive = npm('.', 'pack', '--pack-destination', project).trim();
   const tools = [
     `vitest@${versions.vitest}`,
-    versions['client-node-1'].replace('npm:', ''),
+    `@kubernetes/client-node@${versions['@kubernetes/client-node']}`,
     'tsx@4',
     'express@5',
     'pg@8',
