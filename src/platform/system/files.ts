@@ -27,7 +27,7 @@ export function removeTreeSync(path: string): void {
   for (let attempt = 1; ; attempt += 1) {
     try {
       rmSync(path, { recursive: true, force: true });
-      // In Node.js 24, it silently stops at a file that another process has just removed.
+      // It silently stops at a file that another process has just removed.
       if (!existsSync(path) || attempt === attemptsMax) return;
     } catch (error) {
       if (!isInUse(error as NodeJS.ErrnoException) || attempt === attemptsMax) throw error;

@@ -133,7 +133,7 @@ test.each(
 test('a waiting process ends when its home is removed', async () => {
   await using line = new StandbyLine();
   const waiting = await line.switchOn();
-  // The process removes its own files meanwhile, after which the rmSync of Node.js 24 silently leaves the rest.
+  // The process removes its own files meanwhile, after which rmSync silently leaves the rest.
   await rm(line.home, { recursive: true });
   await expect.poll(() => isRunning(waiting)).toBe(false);
   expect(existsSync(line.home)).toBe(false);

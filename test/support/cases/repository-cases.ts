@@ -176,7 +176,7 @@ const repositoryCases: Readonly<Record<string, RepositoryCase>> = {
   'plain Node.js only strips types': {
     files: {
       'main.mts': "enum Size { small } console.log('size', Size.small);",
-      Dockerfile: docker('CMD node --experimental-transform-types main.mts; node main.mts'),
+      Dockerfile: docker('CMD node --experimental-transform-types main.mts; node main.mts').replace(':26', ':24'),
     },
     log: /size 0\n.*enum is not supported in strip-only mode/s,
     exitCode: 1,

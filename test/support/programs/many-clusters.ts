@@ -15,7 +15,7 @@ const growthMaxBytes = 100e6;
 
 const openFiles = (): number => (existsSync('/proc/self/fd') ? readdirSync('/proc/self/fd').length : 0);
 
-/** V8 doubles the young generation of the main thread at moments of its own, last from 64 to 128 MB in Node.js 24. */
+/** V8 doubles the young generation of the main thread at moments of its own. */
 function residentBytes(): number {
   const young = getHeapSpaceStatistics().find((space) => space.space_name === 'new_space');
   return process.memoryUsage().rss - (young?.physical_space_size ?? 0);

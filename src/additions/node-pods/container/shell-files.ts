@@ -80,7 +80,7 @@ export class ShellFiles implements Files {
     } catch (error) {
       const isDenied = error instanceof FileError && error.code === 'EACCES';
       if (force && isDenied && !this.#fs.existsSync(this.#resolved(path, false).host)) return;
-      // For a path below a file, the error code depends on the version of Node.js. `rm -f` treats it as missing.
+      // `rm -f` treats a path below a file as missing.
       if (!force || !(error instanceof FileError) || error.code !== 'ENOTDIR') throw error;
     }
   }

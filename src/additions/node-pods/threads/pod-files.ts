@@ -81,7 +81,7 @@ export function confineFiles(paths: PodPaths): void {
 }
 
 function redirect(own: Call, name: string, style: Style, paths: PodPaths, descriptors: OriginalDescriptors): Call {
-  // The loader of ES modules has no hooks before Node.js 22.15.
+  // The module loader of Node.js also reads files outside of the hooks in pod-loader.ts.
   const isOfLoader = (): boolean =>
     framesOf(captureStack(1, redirected))[0]?.file.startsWith('node:internal/modules/') === true;
   function redirected(this: unknown, ...args: unknown[]): unknown {

@@ -43,7 +43,7 @@ export function simulateFetch(): readonly Restore[] {
   ];
 }
 
-/** With Node.js 24, a network error would have no stack, whereas the real one shows who has awaited the call. */
+/** A network error would have no stack, whereas the real one shows who has awaited the call. */
 async function fetch(network: ProcessNetwork, args: unknown[]): Promise<unknown> {
   try {
     return await request(network, args);
