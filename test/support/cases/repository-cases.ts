@@ -226,7 +226,7 @@ const repositoryCases: Readonly<Record<string, RepositoryCase>> = {
   'the output of a build stage is found in the project': {
     files: {
       Dockerfile: `FROM node AS build\nWORKDIR /src\nCOPY package*.json ./\nCOPY src ./src\nRUN npm run build
-        FROM gcr.io/distroless/nodejs22\nWORKDIR /app\nCOPY --from=build /src/package.json .\nCOPY --from=build /src/dist ./\nCMD ["main"]`,
+        FROM gcr.io/distroless/nodejs26\nWORKDIR /app\nCOPY --from=build /src/package.json .\nCOPY --from=build /src/dist ./\nCMD ["main"]`,
       'src/main.ts': '',
       'dist/main.js': `${reads('views/page.txt')} ${reads('/app/package.json')}`,
       'dist/views/page.txt': 'page',
@@ -279,7 +279,7 @@ const repositoryCases: Readonly<Record<string, RepositoryCase>> = {
     log: `tolerated\n/usr/local/bin/node\n${process.version}\nserver.js /app/ops file\n`,
   },
   'a distroless image has no tools': {
-    files: { Dockerfile: 'FROM gcr.io/distroless/nodejs22' },
+    files: { Dockerfile: 'FROM gcr.io/distroless/nodejs26' },
     container: { command: ['/bin/sleep', '0'] },
     log: /the base image has no "sleep"/,
     exitCode: 128,
