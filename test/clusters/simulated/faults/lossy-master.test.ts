@@ -1,4 +1,5 @@
 /** A master that loses a part of its messages can still renew its leases, but cannot do the work of a leader. */
+import { filter, firstValueFrom } from 'rxjs';
 import { expect, test } from 'vitest';
 import { Cluster } from '../../../../src/index.ts';
 import type { FaultRule } from '../../../../src/runtime/host/faults/link-faults.ts';
@@ -10,6 +11,11 @@ async function stepDowns(rules: readonly FaultRule[], forMs: number, seed = 1): 
   await cluster.kill('master-0/store');
   await cluster.store.put('elected', 'another');
   await cluster.restart('master-0/store');
+  const rivals = ['master-1', 'master-2'].flatMap((master) => [`${master}/controllers`, `${master}/scheduler`]);
+  for (const rival of rivals) await cluster.kill(rival);
+  for (const role of ['controllers', 'scheduler'] as const)
+    await firstValueFrom(cluster.roleLeader$(role).pipe(filter((found) => found?.leader === 'master-0')));
+  for (const rival of rivals) await cluster.restart(rival);
   const actors: string[] = [];
   cluster.inspection.logs$.subscribe(({ actor, fields }) => {
     if (String(fields?.['reason']).includes('lose messages')) actors.push(actor);
@@ -26,13 +32,16 @@ function around(master: string, fault: Partial<FaultRule>): readonly FaultRule[]
   ];
 }
 
-test.each([0.2, 0.5])('the leaders on a master that loses %d of its messages step down', async (drop) => {
-  // With some seeds, a role does not step down for this reason, for example because its lease ends first.
-  const runs = [];
-  for (const seed of [1, 2, 3, 4]) runs.push(await stepDowns(around('master-0', { drop }), 25_000, seed));
-  expect(runs.filter((actors) => actors.join() === 'master-0/controllers,master-0/scheduler').length).toBeGreaterThan(
-    1,
-  );
+test.each([
+  // A leader probes its links after a slow renewal. With a delay, each renewal is slow.
+  [{ drop: 0.2, delayMinMs: 110 }, 25_000],
+  [{ drop: 0.5, delayMinMs: 110 }, 25_000],
+  [{ drop: 0.2 }, 120_000],
+])('the leaders on a master whose links have the fault %j step down within %d ms', async (fault, forMs) => {
+  for (const seed of [1, 2, 3]) {
+    const actors = new Set(await stepDowns(around('master-0', fault), forMs, seed));
+    expect.soft([...actors], `seed ${seed}`).toEqual(['master-0/controllers', 'master-0/scheduler']);
+  }
 });
 
 test('leaders stay if their links are only slow, or if another master loses messages', async () => {

@@ -175,12 +175,18 @@ test('a scheduler that never tries a pod again is detected', async () => {
 test('a scheduler that counts a pod which is gone is detected, although no pod of the apps has to wait', async () => {
   const { remove } = NodeInfo.prototype;
   let hasLeaked = false;
-  // With this seed, the first pod to be removed is one that was deleted.
-  const options = { simulated: { seed: 2 }, nodes: 1, workloads: [{ run: 'apps', rate: 10 }], seconds: 2 } as const;
+  const deleting = once(async (cluster) => {
+    const spec = { containers: [{ name: 'main', image: 'web' }] };
+    await cluster.api.create({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'leaked' }, spec });
+    await cluster.waitFor('pod/leaked', 'Ready');
+    await cluster.api.delete('pod/leaked');
+  });
+  const options = { nodes: 1, workloads: [...deleting, { run: 'apps', rate: 10 }], seconds: 2 } as const;
   const found = await violations(options, () =>
     vi.spyOn(NodeInfo.prototype, 'remove').mockImplementation(function (this: NodeInfo, pod) {
       remove.call(this, pod);
-      if (!hasLeaked) this.add({ ...pod, uid: 'gone', requests: new Map([['cpu', 1]]) });
+      if (hasLeaked || pod.key !== 'default/leaked') return;
+      this.add({ ...pod, uid: 'gone', requests: new Map([['cpu', 1]]) });
       hasLeaked = true;
     }),
   );
