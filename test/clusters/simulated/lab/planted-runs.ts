@@ -56,7 +56,7 @@ async function changeWatchedKey({ cluster: { store } }: { readonly cluster: Clus
 }
 
 /** These run without Kubernetes, whose own writes and watches could meet the bug first. */
-const ofStore: readonly Workload[] = [readAtLeader, changeWatchedKey];
+const ofStore = new Set<Workload>([readAtLeader, changeWatchedKey]);
 
 const plans: Readonly<Record<BugName, readonly [workload: Workload, rate: number, seconds: number, Steps]>> = {
   'stale-follower': [readAtFollower, 4, 1, slowFollower],
@@ -76,7 +76,7 @@ const plans: Readonly<Record<BugName, readonly [workload: Workload, rate: number
 /** Without `isPlanted`, it is the same test on a correct cluster. */
 export function testFor(bug: BugName, seed: number, isPlanted = true): Trial {
   const [run, rate, seconds, steps] = plans[bug];
-  const parts = ofStore.includes(run) ? { kubernetes: false } : { nodes: run === 'rollouts' ? 1 : 0 };
+  const parts = ofStore.has(run) ? { kubernetes: false } : { nodes: run === 'rollouts' ? 1 : 0 };
   const cluster = { masters: 3, ...parts, bugs: isPlanted ? [bug] : [] };
   const options = { ...cluster, workloads: [{ run, rate, ...(typeof run === 'function' && { clients: 1 }) }], seconds };
   return { seed, subject: 'workloads', module: null, options, steps };
