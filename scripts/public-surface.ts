@@ -154,6 +154,8 @@ class TypeWalker {
       const [item] = this.#checker.getTypeArguments(type as TypeReference);
       return this.#isExported(item) || path.endsWith('[][]') ? [] : this.lines(`${path}[]`, item, depth).slice(1);
     }
+    const symbol = type.getSymbol();
+    if (symbol && symbol.flags & SymbolFlags.Interface && isDeclaredIn(symbol, '/node_modules/')) return [];
     return this.#checker
       .getPropertiesOfType(type)
       .filter((member) => isPublic(this.#checker, member))

@@ -303,7 +303,7 @@ describe('a gRPC client', () => {
     expect(await isThere()).toBe('leased');
     clearInterval(beats);
     stream.end();
-    await expect.poll(isThere, { timeout: 10_000 }).toBe(undefined);
+    await expect.poll(() => isThere(), { timeout: 10_000 }).toBe(undefined);
   });
 });
 

@@ -8,7 +8,7 @@ import { createServer } from 'node:http';
 import { connect } from 'node:net';
 import { uptime } from 'node:os';
 import { buffer, text } from 'node:stream/consumers';
-import { promisify } from 'node:util';
+import { debounce, promisify } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import zlib from 'node:zlib';
 import { defineActor } from 'threemaster';
@@ -53,6 +53,7 @@ export const escapes = {
 };
 
 export const warned = {
+  debounced: () => void debounce(ignore, 1)(),
   createReadStream: () => createReadStream(import.meta.filename).resume(),
   generateKeyPairSync: () => crypto.generateKeyPairSync('ed25519'),
 };
