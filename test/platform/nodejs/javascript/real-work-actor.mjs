@@ -53,7 +53,7 @@ export const escapes = {
 };
 
 export const warned = {
-  debounced: () => void debounce(ignore, 1)(),
+  debounced: () => void debounce(function debounced() {}, 1)(),
   createReadStream: () => createReadStream(import.meta.filename).resume(),
   generateKeyPairSync: () => crypto.generateKeyPairSync('ed25519'),
 };
