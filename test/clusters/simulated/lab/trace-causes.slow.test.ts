@@ -10,27 +10,21 @@ import { TrialPool } from '../../../../src/lab/engine/trial-pool.ts';
 import { rules } from '../../../../src/lab/replay/core/selection.ts';
 import { traceOf } from '../../../../src/lab/replay/core/trace.ts';
 
-const seedsMax = 20;
 const pool = new TrialPool(1);
 
 afterAll(() => pool[Symbol.dispose]());
 
 /** Without `plan`, it uses that of the program. */
 async function expectCause(name: string, linesMax: number, plan?: object): Promise<void> {
-  const { buggy, faults, seconds, seed: first, cause } = await loadUserBug(name);
-  for (let seed = first; seed < first + seedsMax; seed += 1) {
-    const options = { faults: plan ?? faults, endsEarly: true, ...(seconds && { seconds }) };
-    const trial = { seed, subject: 'workloads', module: resolve(buggy), options, steps: [] } as const;
-    const { verdict, log } = await pool.run({ trial, record: 'messages' });
-    const [violation] = violationsOf(verdict);
-    if (violation === undefined) continue;
-    const { text, lines } = traceOf(log, violation);
-    for (const pattern of cause) expect(text).toMatch(pattern);
-    expect(lines.length).toBeLessThan(linesMax);
-    expect(rules.flatMap((rule) => rule(log))).toEqual([]);
-    return;
-  }
-  throw new Error('no seed shows the bug');
+  const { buggy, faults, seconds, seed, cause } = await loadUserBug(name);
+  const options = { faults: plan ?? faults, endsEarly: true, ...(seconds && { seconds }) };
+  const trial = { seed, subject: 'workloads', module: resolve(buggy), options, steps: [] } as const;
+  const { verdict, log } = await pool.run({ trial, record: 'messages' });
+  expect(verdict.outcome, verdict.text).toBe('violated');
+  const { text, lines } = traceOf(log, violationsOf(verdict)[0]);
+  for (const pattern of cause) expect(text).toMatch(pattern);
+  expect(lines.length).toBeLessThan(linesMax);
+  expect(rules.flatMap((rule) => rule(log))).toEqual([]);
 }
 
 test.for(['archive', 'credits', 'meters', 'scanner', 'silent-watch', 'stale-fill', 'pool-leak', 'recharge'])(
