@@ -7,8 +7,8 @@ import { expect, test } from 'vitest';
 import { ByteReader } from '../../src/base/byte-reader.ts';
 import { ByteWriter } from '../../src/base/byte-writer.ts';
 
-test('every safe integer round-trips as a varint', () => {
-  fc.assert(
+test('every safe integer round-trips as a varint', async () => {
+  await fc.assert(
     fc.property(fc.oneof(fc.maxSafeNat(), fc.nat(300)), (value) => {
       const writer = new ByteWriter();
       writer.varint(value);
@@ -19,9 +19,9 @@ test('every safe integer round-trips as a varint', () => {
   );
 });
 
-test('strings and bytes round-trip, even beyond the first buffer', () => {
+test('strings and bytes round-trip, even beyond the first buffer', async () => {
   const text = fc.string({ unit: fc.nat(255).map((unit) => String.fromCharCode(unit)), maxLength: 300 });
-  fc.assert(
+  await fc.assert(
     fc.property(text, fc.uint8Array({ maxLength: 600 }), fc.nat(0xffff_ffff), (string, bytes, word) => {
       const writer = new ByteWriter(1);
       writer.binaryString(string);
@@ -40,8 +40,8 @@ test('a longer form of a small varint is refused, so that equal values have equa
   expect(reader.failed).toBe(true);
 });
 
-test('a reader of any bytes fails instead of throwing', () => {
-  fc.assert(
+test('a reader of any bytes fails instead of throwing', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 12 }), (bytes) => {
       const reader = new ByteReader(bytes);
       while (!reader.failed && reader.remaining > 0) reader.bytes();

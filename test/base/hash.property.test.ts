@@ -23,8 +23,8 @@ test('matches the check value and the examples of RFC 3720', () => {
   expect(crc32c(new Uint8Array(32).fill(0xff))).toBe(0x62a8ab43);
 });
 
-test('matches the definition, computed at once or incrementally', () => {
-  fc.assert(
+test('matches the definition, computed at once or incrementally', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 70 }), fc.nat(70), (bytes, cut) => {
       const expected = slowCrc32c(bytes);
       expect(crc32c(bytes)).toBe(expected);
@@ -33,8 +33,8 @@ test('matches the definition, computed at once or incrementally', () => {
   );
 });
 
-test('the trace hash does not depend on byte alignment', () => {
-  fc.assert(
+test('the trace hash does not depend on byte alignment', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 70 }), fc.integer({ min: 1, max: 9 }), (bytes, start) => {
       const moved = new Uint8Array(start + bytes.length).subarray(start);
       moved.set(bytes);

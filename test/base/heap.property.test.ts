@@ -3,9 +3,9 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Heap } from '../../src/base/heap.ts';
 
-test('pops items in sorted order', () => {
+test('pops items in sorted order', async () => {
   const operation = fc.option(fc.integer({ min: 0, max: 20 }), { nil: 'pop' as const, freq: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(operation), (operations) => {
       const heap = new Heap<number>((left, right) => left < right);
       const model: number[] = [];

@@ -10,9 +10,9 @@ const damaged = fc
   .tuple(address, fc.nat(40), fc.nat(3), piece)
   .map(([text, at, length, inserted]) => text.slice(0, at) + inserted + text.slice(at + length));
 
-test('exactly the strings that Node.js takes for addresses are parsed', () => {
+test('exactly the strings that Node.js takes for addresses are parsed', async () => {
   const pieces = fc.array(piece, { maxLength: 8 }).map((parts) => parts.join(''));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(address, damaged, pieces), (text) => {
       expect(parseIpAddress(text)?.bits, text).toBe({ 4: 32, 6: 128 }[isIP(text)]);
     }),
@@ -20,8 +20,8 @@ test('exactly the strings that Node.js takes for addresses are parsed', () => {
   );
 });
 
-test('an IPv6 address has the canonical form that a URL gives it', () => {
-  fc.assert(
+test('an IPv6 address has the canonical form that a URL gives it', async () => {
+  await fc.assert(
     fc.property(fc.ipV6(), (text) => {
       expect(`[${formatIpAddress(parseIpAddress(text))}]`).toBe(new URL(`http://[${text}]`).hostname);
     }),

@@ -4,9 +4,9 @@ import { expect, test } from 'vitest';
 import { changeBetween, withChange } from '../../src/base/list-change.ts';
 import { numbersBelow } from '../support/work-growth.ts';
 
-test('the change between two lists turns the first into the second', () => {
+test('the change between two lists turns the first into the second', async () => {
   const list = fc.array(fc.nat(2), { maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(list, list, (former, next) => {
       expect(withChange(former, changeBetween(former, next))).toEqual(next);
     }),

@@ -17,10 +17,10 @@ function sorted(model: ReadonlyMap<string, number>, start: string, end: string |
   return [...model].filter(([key]) => key >= start && (end === null || key < end)).sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
-test('short sequences of calls agree with a sorted list', () => {
+test('short sequences of calls agree with a sorted list', async () => {
   const key = fc.string({ maxLength: 2, unit: fc.constantFrom('a', 'b', 'c', '\0', '\xff') });
   const call = fc.record({ type: fc.constantFrom('set', 'delete', 'get'), key, value: fc.nat() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(call, { maxLength: 60 }), key, fc.option(key), (calls, start, end) => {
       const map = new OrderedMap<number>();
       const model = new Map<string, number>();

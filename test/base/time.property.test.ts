@@ -8,8 +8,8 @@ import { decodeScalar } from '../../src/kubernetes/kinds/decoding/decode-scalar.
 const number = (digits: number, max: number): fc.Arbitrary<string> =>
   fc.nat(max).map((value) => String(value).padStart(digits, '0'));
 
-test('a timestamp in whole seconds round-trips', () => {
-  fc.assert(
+test('a timestamp in whole seconds round-trips', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 253_402_300_799 }), (seconds) => {
       const value = timestampSeconds((seconds * 1_000) as WallMs);
       expect(decodeScalar(value, 'time')).toEqual({ type: 'value', value });
@@ -17,9 +17,9 @@ test('a timestamp in whole seconds round-trips', () => {
   );
 });
 
-test('valid dates parse as on the platform, and invalid ones are rejected', () => {
+test('valid dates parse as on the platform, and invalid ones are rejected', async () => {
   const parts = fc.tuple(number(4, 9_999), number(2, 13), number(2, 32), number(2, 24), number(2, 60), number(2, 60));
-  fc.assert(
+  await fc.assert(
     fc.property(parts, fc.constantFrom('Z', '.5Z', '+02:00', '-11:30'), ([year, ...rest], end) => {
       const [month, day, hour, minute, second] = rest;
       const local = `${year}-${month}-${day}T${hour}:${minute}:${second}`;

@@ -4,12 +4,12 @@ import { expect, test } from 'vitest';
 import type { MonotonicMs } from '../../src/base/brand.ts';
 import { TimerQueue } from '../../src/base/timer-queue.ts';
 
-test('uncancelled timers fire in deadline order, then in insertion order', () => {
+test('uncancelled timers fire in deadline order, then in insertion order', async () => {
   const deadline = fc.record({
     atMs: fc.nat(20),
     isCancelled: fc.integer({ min: 0, max: 9 }).map((chance) => chance < 8),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(deadline, { minLength: 100, maxLength: 400 }), (deadlines) => {
       const queue = new TimerQueue<number>();
       const cancels = deadlines.map(({ atMs }, index) => queue.add(atMs as MonotonicMs, index));

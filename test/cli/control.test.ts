@@ -55,9 +55,9 @@ test.each([
   expect(parseControlCommand(text)).toEqual({ type: 'malformed', message });
 });
 
-test('any input parses as a command or is rejected', () => {
+test('any input parses as a command or is rejected', async () => {
   const isDecided = (text: string): boolean => ['command', 'malformed'].includes(parseControlCommand(text).type);
-  fc.assert(fc.property(fc.oneof(fc.json(), fc.string()), isDecided));
+  await fc.assert(fc.property(fc.oneof(fc.json(), fc.string()), isDecided));
 });
 
 test.each([

@@ -172,3 +172,10 @@ fileRule('waits and retries use src/waiting and src/base/backoff.ts', {
     'while (performance.now() < endMs) go();',
   ],
 });
+
+// Without `await`, a test would pass before its property has been checked.
+fileRule('a property is awaited', {
+  files: /^test\/(?!repository\/form\.test\.ts).*\.(ts|mjs)$/,
+  problems: ({ text }) => text.match(/(?<!await )\bfc\.assert\(/g) ?? [],
+  bad: ['test/new.test.ts', 'fc.assert(property);'],
+});

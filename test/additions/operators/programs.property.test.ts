@@ -45,11 +45,11 @@ const fault: fc.Arbitrary<OperatorFault> = fc.oneof(
   }),
 );
 
-test('the text of faults leads to the same faults', () => {
+test('the text of faults leads to the same faults', async () => {
   const property = fc.property(fc.array(fault, { minLength: 1, maxLength: 3 }), (faults) => {
     expect(operatorGrammar.parse(operatorGrammar.text(faults))).toEqual(faults);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 /** A change of one of three secrets: its new size, or null for a deletion. */
@@ -72,11 +72,11 @@ function endOf(changes: readonly { key: string; size: number | null }[], run: nu
   return history.changes;
 }
 
-test('runs with the same changes have the same end, and one with an additional object has not', () => {
+test('runs with the same changes have the same end, and one with an additional object has not', async () => {
   const property = fc.property(fc.array(change, { maxLength: 12 }), (changes) => {
     const compare = comparisonWith(endOf(changes, 1), endOf(changes, 2));
     expect(compare(endOf(changes, 3))).toEqual([]);
     expect(compare(endOf([...changes, { key: 'd', size: 1 }], 3))).toHaveLength(1);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

@@ -105,7 +105,7 @@ const values = fc.constantFrom<unknown>(
   'Master-0', ['master-0', 'follower'], [], [['leader'], 'every master'], ['10ms', '20ms'], ['10ms'], true, null, {}, 'first', 'killed',
 ); // biome-ignore format: a table
 
-test('the schema accepts the plans that the parser accepts', () => {
+test('the schema accepts the plans that the parser accepts', async () => {
   const fields = Object.values(faultKinds).flatMap(({ needs, may }) => Object.keys({ ...needs, ...may }));
   const names = [...new Set([...fields, 'name', 'at', 'when', 'after', 'times', 'every', 'within', 'other'])];
   const step = fc.record({
@@ -141,7 +141,7 @@ test('the schema accepts the plans that the parser accepts', () => {
     const { after = 'first' } = rest as { after?: unknown };
     return after !== 'first' || fits(plan, schema) === isTaken;
   };
-  fc.assert(fc.property(step, agrees), { numRuns: 5_000, seed: 1 });
+  await fc.assert(fc.property(step, agrees), { numRuns: 5_000, seed: 1 });
   expect(taken).toBeGreaterThan(100);
 });
 

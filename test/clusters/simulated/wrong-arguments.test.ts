@@ -61,7 +61,7 @@ test('wrong arguments are described, and no actor ends', async () => {
     ...Object.keys(metricCalls).map((name) => [cluster.metrics, name] as const),
     ...Object.keys(clusterCalls).map((name) => [cluster, name] as const),
   ].filter(([, name]) => !idle.has(name));
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.constantFrom(...methods),
     fc.array(wrong, { maxLength: 3 }),
     async ([of, name], args) => {

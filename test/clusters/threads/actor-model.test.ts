@@ -44,7 +44,7 @@ describe.each([
 
   test('a value arrives as structuredClone delivers it, or its field is named', async () => {
     const journal = await spawn('journal', actors.journal);
-    const values = fc.sample(cloneable, { numRuns: 300 });
+    const values = await fc.sample(cloneable, { numRuns: 300 });
     for (const value of values) journal.tell('note', value);
     const notes = await journal.ask('notes', undefined, patient);
     deepStrictEqual(

@@ -7,8 +7,8 @@ import { expect, test } from 'vitest';
 import { Harness, type Tree } from './harness.ts';
 import { carryOut, identity, listed, selectors, step } from './model.ts';
 
-test('a watch from a revision is the replay of what has happened since, as the selector sees it', () => {
-  fc.assert(
+test('a watch from a revision is the replay of what has happened since, as the selector sees it', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 8 }), fc.array(step, { maxLength: 12 }), (before, after) => {
       const harness = new Harness();
       for (const each of before) carryOut(harness, each);
@@ -45,8 +45,8 @@ test('a watch from a revision is the replay of what has happened since, as the s
   );
 });
 
-test("paginated lists stay at the first page's revision despite concurrent writes", () => {
-  fc.assert(
+test("paginated lists stay at the first page's revision despite concurrent writes", async () => {
+  await fc.assert(
     fc.property(
       fc.array(step, { minLength: 6, maxLength: 14 }),
       fc.array(step, { minLength: 1, maxLength: 8 }),

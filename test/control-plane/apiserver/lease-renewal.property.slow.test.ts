@@ -33,7 +33,7 @@ const leaseOf = (name: string, { second = 0, metadata = {}, spec = {} }) => ({
   spec: { holderIdentity: 'a', leaseDurationSeconds: 40, renewTime: `2026-01-01T00:00:0${second}.000100Z`, ...spec },
 });
 
-test('both paths store and reply with the same bytes', () => {
+test('both paths store and reply with the same bytes', async () => {
   const [short, long] = [new Harness(), new Harness()];
   const defaults = vi.spyOn(KindStrategy.prototype, 'setDefaults');
   onTestFinished(() => defaults.mockRestore());
@@ -53,7 +53,7 @@ test('both paths store and reply with the same bytes', () => {
     // Any parameter is enough to leave the short path.
     for (const step of steps) expect(send(short, name, step)).toBe(send(long, name, step, { pretty: 'false' }));
   });
-  fc.assert(property, { numRuns: 150 });
+  await fc.assert(property, { numRuns: 150 });
   expect(shortPaths.get(short)).toBeGreaterThan(80);
   expect(shortPaths.get(long)).toBe(0);
 });

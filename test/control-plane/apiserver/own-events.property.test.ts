@@ -62,7 +62,7 @@ const alteration = fc.constantFrom<(event: Tree) => object>(
   ({ metadata }) => ({ metadata: { ...metadata, labels: { 'no label': '' } } }),
 );
 
-test('both paths store and answer the same bytes', () => {
+test('both paths store and answer the same bytes', async () => {
   const [short, long] = [new Harness(), new Harness()];
   const countLong = longPaths();
   let shortCount = 0;
@@ -79,7 +79,7 @@ test('both paths store and answer the same bytes', () => {
     expect(utf8Text(actual.response.bytes)).toBe(utf8Text(wanted.response.bytes));
     expect(actual.status).toBe(wanted.status);
   });
-  fc.assert(property, { numRuns: 600 });
+  await fc.assert(property, { numRuns: 600 });
   expect(shortCount).toBeGreaterThan(100);
   const stored = (harness: Harness): string => utf8Text(harness.list('core/v1/-/events').response.bytes);
   expect(stored(short)).toBe(stored(long));

@@ -83,8 +83,8 @@ const questions: readonly Attributes[] = ['', ...namespaces].flatMap((place) =>
   ),
 );
 
-test('the index answers as a scan of all bindings would', () => {
-  fc.assert(
+test('the index answers as a scan of all bindings would', async () => {
+  await fc.assert(
     fc.property(writes, (script) => {
       const world = new World();
       const rights = new RbacAuthorizer(world.cache, catalog);

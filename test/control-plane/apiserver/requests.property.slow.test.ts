@@ -186,11 +186,11 @@ function checkAnswer(status: number, body: Tree, shown: string): void {
   expect(isInternalError(status, body), shown).toBe(false);
 }
 
-test('any request is answered with JSON, never with an internal error, and many of them succeed', () => {
+test('any request is answered with JSON, never with an internal error, and many of them succeed', async () => {
   const harness = prepared();
   const succeeded = new Set<string>();
   const request = fc.constantFrom(...seeds).chain(near);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(request, { minLength: 10, maxLength: 10 }), (requests) => {
       const calls = requests.map((each) => ({ each, id: harness.begin(each) }));
       for (const { each, id } of calls) {
@@ -206,10 +206,10 @@ test('any request is answered with JSON, never with an internal error, and many 
   expect(succeeded.size).toBeGreaterThan(80);
 });
 
-test('any HTTP request, whatever its URL, headers and body, is answered', () => {
+test('any HTTP request, whatever its URL, headers and body, is answered', async () => {
   const harness = prepared();
   const statuses = new Set<number>();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(httpRequest, { minLength: 10, maxLength: 10 }), (requests) => {
       for (const request of requests) {
         const shown = JSON.stringify({ ...request, body: new TextDecoder().decode(request.body) }).slice(0, 3_000);

@@ -29,7 +29,7 @@ const tree = fc.letrec((tie) => ({
 /** JavaScript puts names that are numbers before all others, which a splice does not. */
 const field = name.filter((each) => !/^\d+$/.test(each));
 
-test('stripping managed fields preserves all other fields and their order', () => {
+test('stripping managed fields preserves all other fields and their order', async () => {
   const metadata = fc.dictionary(field, tree, { maxKeys: 5, noNullPrototype: true });
   const property = fc.property(metadata, tree, fc.option(tree), (rest, spec, managed) => {
     const fields = managed === null ? {} : { managedFields: managed };
@@ -42,7 +42,7 @@ test('stripping managed fields preserves all other fields and their order', () =
     const partial = { kind: 'PartialObjectMetadata', apiVersion: 'meta.k8s.io/v1', metadata: Object.fromEntries(all) };
     expect(utf8Text(onlyMetadata(spliced))).toBe(JSON.stringify(partial));
   });
-  fc.assert(property, { numRuns: 2_000 });
+  await fc.assert(property, { numRuns: 2_000 });
 });
 
 test('an object without managed fields is not copied', () => {
@@ -50,7 +50,7 @@ test('an object without managed fields is not copied', () => {
   expect(withoutManagedFields(bytes)).toBe(bytes);
 });
 
-test('a string is found at its path, and nowhere else', () => {
+test('a string is found at its path, and nowhere else', async () => {
   const key = fc.oneof(fc.constantFrom('spec', 'nodeName', 'x"spec', 'nodeNames'), name);
   const level = (value: fc.Arbitrary<unknown>) => fc.dictionary(key, fc.oneof(value, tree), { maxKeys: 4 });
   let found = 0;
@@ -60,6 +60,6 @@ test('a string is found at its path, and nowhere else', () => {
     if (wanted !== '') found += 1;
     expect(stringAt(utf8(JSON.stringify(object)), fieldPath('spec.nodeName'))).toBe(wanted);
   });
-  fc.assert(property, { numRuns: 3_000 });
+  await fc.assert(property, { numRuns: 3_000 });
   expect(found).toBeGreaterThan(10);
 });

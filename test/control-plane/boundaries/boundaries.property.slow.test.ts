@@ -43,7 +43,7 @@ test('every controller, the scheduler and the kubelet handle any accepted object
     (name) => !objects.components.covered.has(name),
   );
   expect(uncovered, 'no object of scene.yaml gives these components work; add one').toEqual([]);
-  const property = fc.asyncProperty(seeds, async (seed) => {
+  const property = fc.property(seeds, async (seed) => {
     watchdog.begin(seed);
     await objects.run(seed);
     expect([...world.problems]).toEqual([]);
@@ -53,7 +53,7 @@ test('every controller, the scheduler and the kubelet handle any accepted object
 
 test('a cluster runs, changes and deletes accepted objects without an exception', { timeout }, async () => {
   await using watchdog = watchForHangs();
-  const property = fc.asyncProperty(seeds, async (seed) => {
+  const property = fc.property(seeds, async (seed) => {
     watchdog.begin(seed);
     const { problems, edits } = await runWholeCluster(seed);
     expect(problems, `the accepted edits were\n${edits.join('\n')}\n`).toEqual([]);

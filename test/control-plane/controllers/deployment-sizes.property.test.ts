@@ -51,8 +51,8 @@ function resized({ current, old }: ReplicaSets, sizes: Sizes): ReplicaSets {
   return { current: current === null ? null : next(current), old: old.map(next) };
 }
 
-test('scaling reaches the replicas, and shrinks what exceeds the surge', () => {
-  fc.assert(
+test('scaling reaches the replicas, and shrinks what exceeds the surge', async () => {
+  await fc.assert(
     fc.property(situation, ({ owner, sets }) => {
       const allowed = replicasOf(owner) + maxSurge(owner);
       const before = totalReplicas(allOf(sets));
@@ -64,8 +64,8 @@ test('scaling reaches the replicas, and shrinks what exceeds the surge', () => {
   );
 });
 
-test('an update with pods that work replaces all of them', () => {
-  fc.assert(
+test('an update with pods that work replaces all of them', async () => {
+  await fc.assert(
     fc.property(situation, set, ({ owner, sets: { old } }, current) => {
       let sets: ReplicaSets = { current, old };
       for (let round = 0; round < 60; round += 1) {

@@ -132,9 +132,9 @@ function applied(slices: readonly EndpointSlice[], groups: readonly PortGroup[])
   ];
 }
 
-test('slices hold each endpoint once and stay within their size limit after any history', () => {
+test('slices hold each endpoint once and stay within their size limit after any history', async () => {
   const numbers = fc.uniqueArray(fc.integer({ min: 0, max: 400 }), { maxLength: 320 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(numbers, { minLength: 1, maxLength: 4 }), (rounds) => {
       let slices: readonly EndpointSlice[] = [];
       for (const wanted of rounds) {

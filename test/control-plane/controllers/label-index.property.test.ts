@@ -41,8 +41,8 @@ const objects = fc
   .array(fc.record({ namespace: fc.constantFrom('one', 'two'), labels, selector }))
   .map((all) => all.map(({ selector, ...own }, index) => ({ metadata: { name: `o${index}`, ...own }, selector })));
 
-test('both directions agree with a scan', () => {
-  fc.assert(
+test('both directions agree with a scan', async () => {
+  await fc.assert(
     fc.property(objects, (all) => {
       const cache = cacheOf(all);
       for (const owner of all) {

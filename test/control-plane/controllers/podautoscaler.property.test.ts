@@ -59,8 +59,8 @@ interface Look {
 const looks = fc.array(look, { minLength: 1, maxLength: 6 });
 const bounds = fc.integer({ min: 0, max: 3 });
 
-test('any metric values give an integer replica count within the bounds', () => {
-  fc.assert(
+test('any metric values give an integer replica count within the bounds', async () => {
+  await fc.assert(
     fc.property(looks, bounds, fc.subarray([...metrics], { minLength: 1 }), (seen, minReplicas, chosen) => {
       const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' };
       const autoscaler: HorizontalPodAutoscaler = {

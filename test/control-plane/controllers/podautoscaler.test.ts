@@ -80,9 +80,9 @@ describe('replica proposals from utilization', () => {
     expect(proposedFor([starting('a')], { a: 100 }, 50)).toMatch(/^did not receive metrics/);
   });
 
-  test('unready and missing pods never turn the direction, and never make the change larger', () => {
+  test('unready and missing pods never turn the direction, and never make the change larger', async () => {
     const state = fc.constantFrom('ready', 'missing', 'starting', 'pending');
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(state, fc.integer({ min: 0, max: 400 })), { minLength: 1, maxLength: 12 }),
         (all) => {
@@ -163,7 +163,7 @@ describe('scaling limits', () => {
     expect(at(61, 5)).toMatchObject({ replicas: 5, stabilized: { reason: 'ReadyForNewScale' } });
   });
 
-  test('the replica bounds hold for any proposal', () => {
+  test('the replica bounds hold for any proposal', async () => {
     const small = fc.integer({ min: 0, max: 60 });
     const rules = fc.record({
       stabilizationWindowSeconds: fc.integer({ min: 0, max: 100 }),
@@ -174,7 +174,7 @@ describe('scaling limits', () => {
       ),
     });
     const behavior = fc.option(fc.record({ scaleUp: rules, scaleDown: rules }), { nil: undefined });
-    fc.assert(
+    await fc.assert(
       fc.property(small, small, small, small, behavior, (one, other, current, desired, chosen) => {
         const min = Math.min(one, other);
         const max = Math.max(one, other, 1);

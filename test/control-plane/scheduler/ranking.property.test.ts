@@ -11,7 +11,7 @@ import { defaultProfile } from './default-profile.ts';
 
 const nowMs = 0 as MonotonicMs;
 
-test('the best node stays the best in whatever order nodes are listed', () => {
+test('the best node stays the best in whatever order nodes are listed', async () => {
   const room = fc.record({ cpu: fc.integer({ min: 1, max: 64 }), memory: fc.integer({ min: 1, max: 64 }) });
   // The balance of the first node is exactly 85, which a rounding error turns into 84.
   const closeScores = [
@@ -19,7 +19,7 @@ test('the best node stays the best in whatever order nodes are listed', () => {
     { cpu: 1, memory: 1 },
     { cpu: 2, memory: 11 },
   ];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(room, { minLength: 2, maxLength: 8 }), fc.integer(), (rooms, seed) => {
       const named = rooms.map(({ cpu, memory }, index) => node(`n${index}`, { cpu: `${cpu}`, memory: `${memory}Gi` }));
       const chosen = [named, new Random(seed).shuffle(named)].map((nodes) => {
@@ -46,12 +46,12 @@ function scoreOf(cpu: number, memory: number): number {
   return Math.floor((free(cpu) + free(memory)) / 2) + Math.floor((1 - deviation) * 100);
 }
 
-test('the least harmful preemption has the fewest violations, then the lowest highest priority, in any order', () => {
+test('the least harmful preemption has the fewest violations, then the lowest highest priority, in any order', async () => {
   const candidate = fc.record({
     violations: fc.integer({ min: 0, max: 2 }),
     priorities: fc.array(fc.integer({ min: 0, max: 3 }), { minLength: 1, maxLength: 3 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(candidate, { minLength: 1, maxLength: 6 }), fc.integer(), (shapes, seed) => {
       const candidates = shapes.map(({ violations, priorities }, index): Candidate => {
         const victims = priorities.map((priority, place) => info(`v${index}-${place}`, { priority }));

@@ -149,8 +149,8 @@ function check({ scheduler: { snapshot }, pods, cpuOf }: World): void {
   }
 }
 
-test('sums, indexes and room stay right under any history', () => {
-  fc.assert(
+test('sums, indexes and room stay right under any history', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const world = new World();
       for (const each of steps) {

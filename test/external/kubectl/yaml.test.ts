@@ -61,7 +61,7 @@ const object = (name: string, data: string): string =>
 
 test.skipIf(chosenBinaries().length === 0)('kubectl parses generated YAML files the same way', async () => {
   using kubectl = new Kubectl(chosenBinaries()[0] as never, '/dev/null');
-  const samples = fc.sample(map, { seed: 1, numRuns: documents });
+  const samples = await fc.sample(map, { seed: 1, numRuns: documents });
   const file = samples.map((data, index) => object(`c-${index}`, data)).join('---\n');
   expect(parseManifest(file.replaceAll('\n', '\r\n'))).toEqual(parseManifest(file));
   const printed = parseManifest(await kubectl.ok('label --local -f - a=b -o json', file));

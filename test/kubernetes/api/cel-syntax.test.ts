@@ -77,10 +77,10 @@ test('rejects expressions that are too deep or too long', () => {
   }
 });
 
-test('any string compiles or gives a CompileError', () => {
+test('any string compiles or gives a CompileError', async () => {
   const words = 'a . ? [ ] ( ) { } , : - ! " \' """ \\ 1 .5 u && ` in true // b" r has é'.split(' ');
   const word = fc.constantFrom(...words, ' ', '\n');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(word, { maxLength: 30 }), (parts) => {
       try {
         parseExpression(parts.join(''));

@@ -98,10 +98,10 @@ const calls = functionNames().flatMap((name) => {
   );
 });
 
-test(`each of ${calls.length} functions takes what its signature allows, and answers or says why not`, () => {
+test(`each of ${calls.length} functions takes what its signature allows, and answers or says why not`, async () => {
   const outcomes = { value: 0, failed: 0, exhausted: 0, malformed: 0 };
   for (const call of calls) {
-    fc.assert(
+    await fc.assert(
       fc.property(call, (expression) => {
         const compiled = compileExpression(`[${expression}].size() == 1`, variables);
         const outcome =

@@ -31,7 +31,7 @@ test('duplicate fields are reported by path', () => {
   expect(scanJson(text)).toEqual({ error: undefined, duplicates: ['a.b', 'list[1].c', 'a'] });
 });
 
-test('accepts exactly what JSON.parse accepts', () => {
+test('accepts exactly what JSON.parse accepts', async () => {
   const text = fc.oneof(
     fc.json(),
     fc.tuple(fc.json(), fc.nat(), fc.constantFrom('', ',', '"', '}', 'x', '0', '\\')).map(([json, at, extra]) => {
@@ -39,7 +39,7 @@ test('accepts exactly what JSON.parse accepts', () => {
       return json.slice(0, place) + extra + json.slice(place + 1);
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(text, (candidate) => {
       let isParsed = true;
       try {

@@ -47,8 +47,8 @@ test('strings, keys and field order are preserved next to a long number', () => 
   expect(jsonText(tree)).toBe(JSON.stringify(JSON.parse(text)).replace('9007199254740992', '9007199254740993'));
 });
 
-test('a long number is detected at any position', () => {
-  fc.assert(
+test('a long number is detected at any position', async () => {
+  await fc.assert(
     fc.property(fc.nat(40), fc.integer({ min: 16, max: 40 }), fc.nat(40), (before, digits, after) => {
       for (const [left, right] of [
         [':', ','],
@@ -65,7 +65,7 @@ test('a long number is detected at any position', () => {
   expect(mayHoldLongNumber(`${'123456789012345,'.repeat(9)}`)).toBe(false);
 });
 
-test('any tree round-trips through JSON', () => {
+test('any tree round-trips through JSON', async () => {
   const scalar = fc.oneof(
     fc.bigInt({ min: 2n ** 53n, max: 2n ** 63n - 1n }),
     fc.maxSafeInteger(),
@@ -76,7 +76,7 @@ test('any tree round-trips through JSON', () => {
   const { tree } = fc.letrec((tie) => ({
     tree: fc.oneof({ maxDepth: 4 }, scalar, fc.array(tie('tree')), fc.dictionary(fc.string(), tie('tree'))),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(tree, (value) => {
       expect(readJson(jsonText(value))).toEqual(value as Json);
     }),

@@ -130,8 +130,8 @@ const ownedBy = (managers: Managers, name: string): FieldSet =>
     .reduce((sum, { fields }) => unionOf(sum, fields), noFields);
 
 describe('sets of fields', () => {
-  test('agree with a model of their paths', () => {
-    fc.assert(
+  test('agree with a model of their paths', async () => {
+    await fc.assert(
       fc.property(set, set, path, (left, right, each) => {
         const [inLeft, inRight] = [has(left, each), has(right, each)];
         expect(has(unionOf(left, right), each)).toBe(inLeft || inRight);
@@ -143,8 +143,8 @@ describe('sets of fields', () => {
     );
   });
 
-  test('have one canonical serialization that round-trips', () => {
-    fc.assert(
+  test('have one canonical serialization that round-trips', async () => {
+    await fc.assert(
       fc.property(set, set, (left, right) => {
         const both = unionOf(left, right);
         expect(JSON.stringify(both)).toBe(JSON.stringify(unionOf(right, left)));
@@ -156,8 +156,8 @@ describe('sets of fields', () => {
 });
 
 describe('server-side apply', () => {
-  test('applies the configuration and is idempotent', () => {
-    fc.assert(
+  test('applies the configuration and is idempotent', async () => {
+    await fc.assert(
       fc.property(configuration, configuration, configuration, (first, other, second) => {
         const state = applied(applied(applied(start, 'me', first), 'you', other), 'me', second);
         const again = applied(state, 'me', second);
@@ -170,8 +170,8 @@ describe('server-side apply', () => {
     );
   });
 
-  test('never conflicts between managers with disjoint fields', () => {
-    fc.assert(
+  test('never conflicts between managers with disjoint fields', async () => {
+    await fc.assert(
       fc.property(configuration, configuration, (mine, yours) => {
         const state = applied(start, 'me', mine);
         const { managers } = applied(start, 'you', yours);
@@ -181,8 +181,8 @@ describe('server-side apply', () => {
     );
   });
 
-  test('is a conflict exactly if it changes a field that another owns', () => {
-    fc.assert(
+  test('is a conflict exactly if it changes a field that another owns', async () => {
+    await fc.assert(
       fc.property(configuration, configuration, (mine, yours) => {
         const state = applied(start, 'me', mine);
         const { live } = applied(state, 'you', yours);
@@ -193,8 +193,8 @@ describe('server-side apply', () => {
     );
   });
 
-  test('removes an omitted field if and only if no other manager owns it', () => {
-    fc.assert(
+  test('removes an omitted field if and only if no other manager owns it', async () => {
+    await fc.assert(
       fc.property(wordMap, wordMap, wordMap, (before, others, after) => {
         const tree = (data: object): JsonObject => ({
           apiVersion: 'v1',
@@ -209,8 +209,8 @@ describe('server-side apply', () => {
     );
   });
 
-  test('keeps fields owned through updates, unless their whole list item is removed', () => {
-    fc.assert(
+  test('keeps fields owned through updates, unless their whole list item is removed', async () => {
+    await fc.assert(
       fc.property(configuration, configuration, configuration, (mine, theirs, later) => {
         const state = applied(start, 'me', mine);
         const change = { before: state.live, after: theirs };
@@ -225,8 +225,8 @@ describe('server-side apply', () => {
 });
 
 describe('managed fields after updates', () => {
-  test('every present field has had a manager, and removed fields have none', () => {
-    fc.assert(
+  test('every present field has had a manager, and removed fields have none', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(word, configuration), { minLength: 1, maxLength: 5 }), (writes) => {
         let live = versions.empty('v1');
         let managers = nobody;
@@ -241,8 +241,8 @@ describe('managed fields after updates', () => {
     );
   });
 
-  test('entries decode to the same managers in any order', () => {
-    fc.assert(
+  test('entries decode to the same managers in any order', async () => {
+    await fc.assert(
       fc.property(configuration, configuration, (first, second) => {
         const { managers } = applied(applied(start, 'me', first), 'you', second);
         const entries = entriesOf(managers);

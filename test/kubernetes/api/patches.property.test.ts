@@ -26,8 +26,8 @@ const tree = fc.letrec<{ value: Json; object: Json }>((tie) => ({
     ),
 }));
 
-test('a generated merge patch turns source into target', () => {
-  fc.assert(
+test('a generated merge patch turns source into target', async () => {
+  await fc.assert(
     fc.property(tree.object, tree.object, (source, target) => {
       const patch = threeWayPatch({ last: source, wanted: target, live: source }, null);
       expect(equalJson(applyMergePatch(source, patch), target)).toBe(true);
@@ -35,8 +35,8 @@ test('a generated merge patch turns source into target', () => {
   );
 });
 
-test('a merge patch is idempotent', () => {
-  fc.assert(
+test('a merge patch is idempotent', async () => {
+  await fc.assert(
     fc.property(tree.value, tree.value, (target, patch) => {
       const once = applyMergePatch(target, patch);
       expect(equalJson(applyMergePatch(once, patch), once)).toBe(true);
@@ -53,8 +53,8 @@ const operation = fc.oneof(
   fc.record({ op: fc.constantFrom('move', 'copy'), path: pointer, from: pointer }),
 );
 
-test('a JSON patch is atomic and never reaches a prototype', () => {
-  fc.assert(
+test('a JSON patch is atomic and never reaches a prototype', async () => {
+  await fc.assert(
     fc.property(tree.value, fc.array(operation, { maxLength: 6 }), (document, patch) => {
       const before = cloneJson(document);
       const result = applyJsonPatch(document, patch as Json);
@@ -67,8 +67,8 @@ test('a JSON patch is atomic and never reaches a prototype', () => {
   );
 });
 
-test('what a JSON patch adds can be read, tested and removed again', () => {
-  fc.assert(
+test('what a JSON patch adds can be read, tested and removed again', async () => {
+  await fc.assert(
     fc.property(tree.object, name, tree.value, (document, key, value) => {
       const path = `/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`;
       fc.pre(!Object.hasOwn(document as JsonObject, key));
@@ -91,8 +91,8 @@ const keyedList = fc.uniqueArray(fc.record({ id: fc.integer({ min: 0, max: 6 }),
   maxLength: 5,
 });
 
-test('a strategic patch with order makes the named items stand in that order, and keeps the order of the others', () => {
-  fc.assert(
+test('a strategic patch with order makes the named items stand in that order, and keeps the order of the others', async () => {
+  await fc.assert(
     fc.property(keyedList, keyedList, (server, wanted) => {
       const order = wanted.map(({ id }) => ({ id }));
       const patch = { items: wanted, '$setElementOrder/items': order } as unknown as JsonObject;
@@ -106,12 +106,12 @@ test('a strategic patch with order makes the named items stand in that order, an
   );
 });
 
-test('without lists and directives a strategic patch is a merge patch', () => {
+test('without lists and directives a strategic patch is a merge patch', async () => {
   const flat = fc.dictionary(
     fc.constantFrom('a', 'b'),
     fc.oneof(scalar, fc.constant(null), fc.dictionary(fc.constantFrom('c', 'd'), fc.option(scalar))),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(flat, flat, (target, patch) => {
       const clean = applyMergePatch({}, target as Json) as JsonObject;
       const strategic = applyStrategicMergePatch(clean, patch as JsonObject, listShape);
@@ -120,9 +120,9 @@ test('without lists and directives a strategic patch is a merge patch', () => {
   );
 });
 
-test('ordering a merged list neither loses nor invents items', () => {
+test('ordering a merged list neither loses nor invents items', async () => {
   const ids = fc.array(fc.integer({ min: 0, max: 8 }), { maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(ids, ids, ids, (items, wanted, server) => {
       expect(orderMerged(items, wanted, server, undefined).sort()).toEqual([...items].sort());
     }),

@@ -7,11 +7,11 @@ import type { ListShape } from '../../../src/kubernetes/api/managed-fields/type-
 const shape = { merge: 'map', keys: [{ name: 'name' }] } as unknown as ListShape;
 const names = fc.string({ unit: fc.constantFrom('a', 'B', '-', '/', ' ', '!', '"', '\\', '\n', 'ü'), maxLength: 3 });
 
-test('items have the JSON of their key as element, and are in the order of their names', () => {
+test('items have the JSON of their key as element, and are in the order of their names', async () => {
   const property = fc.property(names, names, (left, right) => {
     const [one, other] = [itemElement(shape, { name: left }), itemElement(shape, { name: right })];
     expect(one).toBe(`k:${JSON.stringify({ name: left })}`);
     expect(Math.sign(compareElements(one, other))).toBe(left < right ? -1 : Number(left > right));
   });
-  fc.assert(property, { seed: 1, numRuns: 2_000 });
+  await fc.assert(property, { seed: 1, numRuns: 2_000 });
 });

@@ -55,8 +55,8 @@ const exactSpelling = fc
   )
   .map((parts) => parts.join(''));
 
-test('parsing is exact, or rounds away from zero to a billionth, or caps', () => {
-  fc.assert(
+test('parsing is exact, or rounds away from zero to a billionth, or caps', async () => {
+  await fc.assert(
     fc.property(spelling, (text) => {
       const { over, under } = exact(text);
       const wanted = over * 1_000_000_000n;
@@ -68,8 +68,8 @@ test('parsing is exact, or rounds away from zero to a billionth, or caps', () =>
   );
 });
 
-test('the canonical form means the same and is its own canonical form', () => {
-  fc.assert(
+test('the canonical form means the same and is its own canonical form', async () => {
+  await fc.assert(
     fc.property(spelling, (text) => {
       const quantity = must(parseQuantity(text), text);
       const canonical = formatQuantity(quantity);
@@ -80,8 +80,8 @@ test('the canonical form means the same and is its own canonical form', () => {
   );
 });
 
-test('sums and comparisons agree with fractions', () => {
-  fc.assert(
+test('sums and comparisons agree with fractions', async () => {
+  await fc.assert(
     fc.property(exactSpelling, exactSpelling, (left, right) => {
       const [a, b] = [exact(left), exact(right)];
       const [p, q] = [must(parseQuantity(left), left), must(parseQuantity(right), right)];

@@ -33,8 +33,8 @@ const requirement: fc.Arbitrary<LabelRequirement> = fc.oneof(
   }),
 );
 
-test('a label selector round-trips through its string form', () => {
-  fc.assert(
+test('a label selector round-trips through its string form', async () => {
+  await fc.assert(
     fc.property(fc.array(requirement, { maxLength: 5 }), (requirements) => {
       const selector = labelSelector(requirements);
       expect(parseLabelSelector(formatLabelSelector(selector))).toEqual(selector);
@@ -55,8 +55,8 @@ function naive({ key, operator, values }: LabelRequirement, labels: Record<strin
   return operator === '=' || operator === 'in' ? isAmong : !isAmong;
 }
 
-test('the matcher agrees with the definition', () => {
-  fc.assert(
+test('the matcher agrees with the definition', async () => {
+  await fc.assert(
     fc.property(fc.array(requirement, { maxLength: 4 }), fc.dictionary(key, value), (requirements, labels) => {
       const want = requirements.every((each) => naive(each, labels));
       expect(matchesLabels(labelSelector(requirements), labels)).toBe(want);
@@ -64,11 +64,11 @@ test('the matcher agrees with the definition', () => {
   );
 });
 
-test('any string either parses to a selector that round-trips or is a bad request', () => {
+test('any string either parses to a selector that round-trips or is a bad request', async () => {
   const text = fc.array(fc.constantFrom('a', 'in', 'notin', '=', '==', '!=', '!', '(', ')', ',', ' ', '>', '1'), {
     maxLength: 8,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(text, (parts) => {
       let selector: ReturnType<typeof parseLabelSelector>;
       try {
@@ -82,7 +82,7 @@ test('any string either parses to a selector that round-trips or is a bad reques
   );
 });
 
-test('a field selector with any value round-trips through its string form', () => {
+test('a field selector with any value round-trips through its string form', async () => {
   const field = fc.constantFrom('metadata.name', 'spec.nodeName', 'status.phase');
   const operator = fc.constantFrom('=' as const, '!=' as const);
   const part = fc.record({
@@ -90,7 +90,7 @@ test('a field selector with any value round-trips through its string form', () =
     operator,
     value: fc.string({ unit: fc.constantFrom('a', ',', '=', '\\', '!', ' ') }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(part, { maxLength: 4 }), fc.dictionary(field, value), (requirements, fields) => {
       const parsed = parseFieldSelector(formatFieldSelector({ requirements }));
       expect(parsed).toEqual({ requirements });

@@ -100,7 +100,7 @@ const file = fc
     }),
   );
 
-test('only the own entries of a kubeconfig change', () => {
+test('only the own entries of a kubeconfig change', async () => {
   const property = fc.property(file, (text) => {
     const before = readDocument(text).tree as JsonObject;
     const merged = mergeKubeconfig(mergeKubeconfig(text, config('https://one')), config('https://two'));
@@ -137,5 +137,5 @@ test('only the own entries of a kubeconfig change', () => {
       'current-context': before['current-context'] ?? '',
     });
   });
-  fc.assert(property, { numRuns: 150, seed: 1 });
+  await fc.assert(property, { numRuns: 150, seed: 1 });
 });

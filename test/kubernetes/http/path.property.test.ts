@@ -28,8 +28,8 @@ function pathOf(request: Omit<ResourceRequestInfo, 'type' | 'verb'>): string {
   return `/${segments.map(encodeURIComponent).join('/')}`;
 }
 
-test('a request for a named object round-trips through its path', () => {
-  fc.assert(
+test('a request for a named object round-trips through its path', async () => {
+  await fc.assert(
     fc.property(named, (request) => {
       const { info } = parseTarget(methods[request.verb], pathOf(request));
       expect(info).toEqual({ type: 'resource', ...request } satisfies ResourceRequestInfo);
@@ -37,10 +37,10 @@ test('a request for a named object round-trips through its path', () => {
   );
 });
 
-test('a request for a collection round-trips through its path', () => {
+test('a request for a collection round-trips through its path', async () => {
   const verbs = { list: 'GET', create: 'POST', deletecollection: 'DELETE' } as const;
   const collection = fc.tuple(named, fc.constantFrom(...(Object.keys(verbs) as (keyof typeof verbs)[])));
-  fc.assert(
+  await fc.assert(
     fc.property(collection, ([request, verb]) => {
       const wanted = { ...request, name: '', subresource: '', verb };
       expect(parseTarget(verbs[verb], pathOf(wanted)).info).toEqual({ type: 'resource', ...wanted });
@@ -48,12 +48,12 @@ test('a request for a collection round-trips through its path', () => {
   );
 });
 
-test('any target is parsed or refused as a bad request', () => {
+test('any target is parsed or refused as a bad request', async () => {
   const target = fc.array(
     fc.constantFrom('/', 'api', 'apis', 'v1', 'namespaces', 'watch', 'pods', '%2F', '%', '?', '&', '=', 'a'),
     { maxLength: 10 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom('GET', 'POST', 'DELETE'), target, (method, parts) => {
       try {
         parseTarget(method, `/${parts.join('')}`);
@@ -64,9 +64,9 @@ test('any target is parsed or refused as a bad request', () => {
   );
 });
 
-test('a query round-trips through its string form', () => {
+test('a query round-trips through its string form', async () => {
   const text = fc.oneof(fc.string({ unit: 'binary' }), fc.constantFrom('valueOf', '__proto__', 'constructor'));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(text, text), { maxLength: 5 }), (pairs) => {
       const line = pairs.map(([key, value]) => `${encodeURIComponent(key)}=${encodeURIComponent(value)}`).join('&');
       const query = parseQuery(line);

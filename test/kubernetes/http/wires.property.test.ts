@@ -63,7 +63,7 @@ test('SPDY decodes identically wherever the stream is split', () => {
   }
 });
 
-test('malformed bytes close the connection without throwing', () => {
+test('malformed bytes close the connection without throwing', async () => {
   const wires: readonly (() => Wire)[] = [
     () => new SpdyForwardWire(),
     () => new SpdyCommandWire(4, streams),
@@ -71,7 +71,7 @@ test('malformed bytes close the connection without throwing', () => {
     () => new ChannelForwardWire([80]),
   ];
   const good = conversation(['text']);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 400 }), fc.nat(good.length), fc.boolean(), (garbage, cut, isSpdy) => {
       const head = isSpdy ? Uint8Array.of(0x80, 3, 0, (garbage[0] ?? 0) % 10, 0, 0, 0) : new Uint8Array(0);
       for (const make of wires) {
@@ -96,11 +96,11 @@ function openCommand(wire: SpdyCommandWire, names: readonly string[]): SpdyClien
   return client;
 }
 
-test('a peer that takes part in flow control gets what it allows, in order, and nothing is lost', () => {
+test('a peer that takes part in flow control gets what it allows, in order, and nothing is lost', async () => {
   const plan = fc.array(fc.oneof(fc.nat(50_000), fc.record({ window: fc.integer({ min: 1, max: 60_000 }) })), {
     maxLength: 40,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(plan, (steps) => {
       const wire = new SpdyCommandWire(4, streams);
       openCommand(wire, ['error', 'stdin', 'stdout', 'stderr']);

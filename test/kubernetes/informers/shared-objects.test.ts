@@ -29,7 +29,7 @@ test('integers that round to the same number stay different', () => {
   expect(specs.map((spec) => textOfProgram(read(memo, 'ADDED', 'a', spec).object.spec))).toEqual(specs);
 });
 
-test('a tree that shares parts is frozen, and has the same text as before', () => {
+test('a tree that shares parts is frozen, and has the same text as before', async () => {
   const name = fc.constantFrom('a', 'b', '0', 'length', '__proto__');
   const { text } = fc.letrec((tie) => ({
     text: fc.oneof(
@@ -48,5 +48,5 @@ test('a tree that shares parts is frozen, and has the same text as before', () =
     return JSON.stringify(shared) === JSON.stringify(JSON.parse(own)) && isFrozen(shared);
   };
   expect(holds('{"a":0,"b":0}', '{"b":0,"a":0}')).toBe(true);
-  fc.assert(fc.property(text, text, holds), { seed: 1, numRuns: 2_000 });
+  await fc.assert(fc.property(text, text, holds), { seed: 1, numRuns: 2_000 });
 });

@@ -15,8 +15,8 @@ const call = fc.oneof(
   fc.record({ type: fc.constant('wait' as const), durationMs: fc.integer({ min: 0, max: 20 }) }),
 );
 
-test('a key is never taken twice at once, and no key that was added is forgotten', () => {
-  fc.assert(
+test('a key is never taken twice at once, and no key that was added is forgotten', async () => {
+  await fc.assert(
     fc.property(fc.array(call, { maxLength: 60 }), (calls) => {
       const queue = new WorkQueue(new Random(1));
       /** Keys that owe a reconcile: added after they were last taken. */

@@ -80,8 +80,8 @@ function bodyOf(info: ResourceInfo, tree: JsonObject): Uint8Array {
 
 const draws = fc.array(fc.nat({ max: 1000 }), { minLength: 20, maxLength: 200 });
 
-test('protobuf and JSON decode to the same object', () => {
-  fc.assert(
+test('protobuf and JSON decode to the same object', async () => {
+  await fc.assert(
     fc.property(fc.constantFrom(...infos), draws, (info, numbers) => {
       const tree = makeTree(info, numbers);
       const decoded = decodeProtobuf(bodyOf(info, tree), info, builtInSchemas);
@@ -93,10 +93,10 @@ test('protobuf and JSON decode to the same object', () => {
   );
 });
 
-test('bytes that were changed or cut off decode, or are refused with 400', () => {
+test('bytes that were changed or cut off decode, or are refused with 400', async () => {
   let refusedCount = 0;
   const change = fc.record({ at: fc.nat(), byte: fc.nat({ max: 255 }), length: fc.nat() });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.constantFrom(...infos),
       draws,

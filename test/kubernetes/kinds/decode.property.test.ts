@@ -63,8 +63,8 @@ function makeTree(info: ResourceInfo, draws: readonly number[]): JsonObject {
 
 const draws = fc.array(fc.nat({ max: 1000 }), { minLength: 20, maxLength: 200 });
 
-test('decoding is idempotent, and does not touch its input', () => {
-  fc.assert(
+test('decoding is idempotent, and does not touch its input', async () => {
+  await fc.assert(
     fc.property(fc.constantFrom(...infos), draws, (info, numbers) => {
       const tree = freezeJson(makeTree(info, numbers));
       const once = decodeObject(tree, info, builtInSchemas, 'Strict').object;
@@ -75,8 +75,8 @@ test('decoding is idempotent, and does not touch its input', () => {
   );
 });
 
-test('defaulting is idempotent, validation never throws, and defaults are fields of the schema', () => {
-  fc.assert(
+test('defaulting is idempotent, validation never throws, and defaults are fields of the schema', async () => {
+  await fc.assert(
     fc.property(fc.constantFrom(...infos), draws, (info, numbers) => {
       const strategy = new KindStrategy(info);
       const { object } = decodeObject(makeTree(info, numbers), info, builtInSchemas, 'Strict');
@@ -92,8 +92,8 @@ test('defaulting is idempotent, validation never throws, and defaults are fields
   );
 });
 
-test('whatever a client sends is decoded or refused as a bad request', () => {
-  fc.assert(
+test('whatever a client sends is decoded or refused as a bad request', async () => {
+  await fc.assert(
     fc.property(fc.constantFrom(...infos), fc.jsonValue(), fc.jsonValue(), (info, spec, metadata) => {
       try {
         decodeObject({ metadata: metadata as Json, spec: spec as Json }, info, builtInSchemas, 'Warn');

@@ -76,8 +76,8 @@ function decoded(tree: Json): AnyObject | null {
   }
 }
 
-test('a definition is accepted or refused, whatever its schema', () => {
-  fc.assert(
+test('a definition is accepted or refused, whatever its schema', async () => {
+  await fc.assert(
     fc.property(schemas, (schema) => {
       const object = decoded(definitionOf(schema, {}));
       if (object === null || info === undefined) return;
@@ -89,14 +89,14 @@ test('a definition is accepted or refused, whatever its schema', () => {
   );
 });
 
-test('columns, paths and selectable fields of any sort are accepted or refused', () => {
+test('columns, paths and selectable fields of any sort are accepted or refused', async () => {
   const texts = fc.constantFrom('', '.spec.a', 'spec', '.spec[?(@.a=="b")]', '.status.a', '..', '.[');
   const versions = fc.record({
     additionalPrinterColumns: fc.array(fc.record({ name: texts, type: texts, jsonPath: texts }), { maxLength: 2 }),
     subresources: fc.record({ scale: fc.record({ specReplicasPath: texts, statusReplicasPath: texts }) }),
     selectableFields: fc.array(fc.record({ jsonPath: texts }), { maxLength: 2 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(versions, (version) => {
       const object = decoded(definitionOf({ type: 'object' }, version as unknown as JsonObject));
       if (object === null || info === undefined) return;
@@ -107,8 +107,8 @@ test('columns, paths and selectable fields of any sort are accepted or refused',
   );
 });
 
-test('objects of any CRD are accepted or rejected, and decoding accepted ones is idempotent', () => {
-  fc.assert(
+test('objects of any CRD are accepted or rejected, and decoding accepted ones is idempotent', async () => {
+  await fc.assert(
     fc.property(schemas, junk, (schema, a) => {
       const definition = decoded(definitionOf(schema, {})) as unknown as CustomResourceDefinition | null;
       const first = definition?.spec.versions[0];

@@ -39,8 +39,8 @@ function isTolerated(taint: Taint, tolerations: readonly Toleration[]): boolean 
   return tolerations.some((each) => tolerates(each, taint));
 }
 
-test('the merge tolerates exactly the union of both sides', () => {
-  fc.assert(
+test('the merge tolerates exactly the union of both sides', async () => {
+  await fc.assert(
     fc.property(list, list, (first, second) => {
       const merged = mergeTolerations(first, second);
       for (const taint of taints) {
@@ -50,8 +50,8 @@ test('the merge tolerates exactly the union of both sides', () => {
   );
 });
 
-test('the merge is a minimal subset of the inputs that covers the dropped tolerations', () => {
-  fc.assert(
+test('the merge is a minimal subset of the inputs that covers the dropped tolerations', async () => {
+  await fc.assert(
     fc.property(list, list, (first, second) => {
       const all = [...first, ...second];
       const merged = mergeTolerations(first, second);

@@ -48,8 +48,8 @@ function pathsOf(value: Json, path = ''): string[] {
   return [path, ...Object.keys(value).flatMap((name) => pathsOf(value[name] as Json, `${path}.${name}`))];
 }
 
-test('pruning is idempotent', () => {
-  fc.assert(
+test('pruning is idempotent', async () => {
+  await fc.assert(
     fc.property(schemas, values, (tree, value) => {
       const schema = structuralSchema(tree);
       const pruned = cloneJson(value);
@@ -59,9 +59,9 @@ test('pruning is idempotent', () => {
   );
 });
 
-test('pruning only removes fields', () => {
+test('pruning only removes fields', async () => {
   let removed = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(schemas, values, (tree, value) => {
       const pruned = cloneJson(value);
       pruneDefault(pruned, structuralSchema(tree));
@@ -74,8 +74,8 @@ test('pruning only removes fields', () => {
   expect(removed).toBeGreaterThan(0);
 });
 
-test('defaulting is idempotent', () => {
-  fc.assert(
+test('defaulting is idempotent', async () => {
+  await fc.assert(
     fc.property(schemas, values, (tree, value) => {
       const schema = structuralSchema(tree);
       const filled = cloneJson(value);
@@ -87,8 +87,8 @@ test('defaulting is idempotent', () => {
   );
 });
 
-test('an unchanged value causes no validation error if the schema knows its fields', () => {
-  fc.assert(
+test('an unchanged value causes no validation error if the schema knows its fields', async () => {
+  await fc.assert(
     fc.property(schemas, values, (tree, value) => {
       fc.pre(!/preserve-unknown-fields":true|additionalProperties":true/.test(JSON.stringify(tree)));
       const known = cloneJson(value);

@@ -228,8 +228,8 @@ function stretched(run: readonly Step[]): HistoryRecord[] {
   });
 }
 
-test('accepts any sequential execution, with overlapping operations and lost replies', () => {
-  fc.assert(
+test('accepts any sequential execution, with overlapping operations and lost replies', async () => {
+  await fc.assert(
     fc.property(steps, (run) => {
       expect(checkHistory(stretched(run)).type).toBe('OK');
     }),
@@ -237,8 +237,8 @@ test('accepts any sequential execution, with overlapping operations and lost rep
   );
 });
 
-test('a read of a value that was overwritten long before is refused, wherever it is planted', () => {
-  fc.assert(
+test('a read of a value that was overwritten long before is refused, wherever it is planted', async () => {
+  await fc.assert(
     fc.property(steps, (run) => {
       const history = stretched(run);
       const end = run.length * 10 + 100;

@@ -62,7 +62,7 @@ const histories = fc.array(
   { maxLength: 9, size: 'max' },
 );
 
-test.for(Object.entries({ queue, lock, tokens }))('the verdict on a %s is that of brute force', ([, each]) => {
+test.for(Object.entries({ queue, lock, tokens }))('the verdict on a %s is that of brute force', async ([, each]) => {
   const model = each as SequentialModel;
   const counts = { OK: 0, ILLEGAL: 0 };
   const agrees = fc.property(histories, (records) => {
@@ -70,7 +70,7 @@ test.for(Object.entries({ queue, lock, tokens }))('the verdict on a %s is that o
     counts[expected] += 1;
     expect(checkHistory(records, model).type).toBe(expected);
   });
-  fc.assert(agrees, { numRuns: 5_000 });
+  await fc.assert(agrees, { numRuns: 5_000 });
   expect(Math.min(counts.OK, counts.ILLEGAL)).toBeGreaterThan(250);
 });
 

@@ -239,7 +239,7 @@ test('with zeroDowntime, every second run is a rollout or a drain alone, and spa
   expect(plans).not.toMatch(/rollout pod\/db|drain worker-b/);
 });
 
-test('the plans for any places are valid, and have no excluded fault', () => {
+test('the plans for any places are valid, and have no excluded fault', async () => {
   const watcher = placeOf('watcher', 'pod/app', { ...onApp, servers: ['every master/apiserver'] });
   const vote = placeOf('tell', 'any actor sends tell vote', {
     count: 1_000,
@@ -256,5 +256,5 @@ test('the plans for any places are valid, and have no excluded fault', () => {
     const duplicatesOf = (trial) => trial.steps.filter((step) => step.duplicate === 'that request');
     for (const trial of trials) expect(duplicatesOf(trial).reduce((sum, { times }) => sum + times, 0)).toBeLessThan(13);
   };
-  fc.assert(fc.property(places, excluded, seconds, fc.integer({ min: 1 }), isSound), { numRuns: 30 });
+  await fc.assert(fc.property(places, excluded, seconds, fc.integer({ min: 1 }), isSound), { numRuns: 30 });
 });

@@ -38,14 +38,14 @@ test.each([
   expect(areExplained(incidents)).toEqual(expected);
 });
 
-test('without a fault, only an allowance explains an incident of a running system', () => {
+test('without a fault, only an allowance explains an incident of a running system', async () => {
   const incident = fc.record({
     atMs: fc.nat(100_000),
     healthyMs: fc.oneof(fc.constant(-Infinity), fc.nat(100_000)),
     name: fc.constantFrom('failed', 'accepted'),
     excuse: fc.constantFrom('fault', 'none', 'allowed'),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(incident), (drawn) => {
       const incidents = drawn.map((each) => at(each.atMs, each)).sort((one, other) => one.atMs - other.atMs);
       const expected = incidents.map(({ name, excuse }) => name === 'accepted' || excuse === 'allowed');

@@ -299,8 +299,8 @@ function checkContainer(container: ContainerStatus, former: ContainerStatus | un
   if (container.started === true) expect(container.state?.running).toBeDefined();
 }
 
-test('any history of a runtime leaves a legal status', () => {
-  fc.assert(
+test('any history of a runtime leaves a legal status', async () => {
+  await fc.assert(
     fc.property(shape, fc.array(step, { maxLength: 80 }), (drawn, steps) => {
       const world = new World(podOf(drawn));
       let former = world.worker.status;

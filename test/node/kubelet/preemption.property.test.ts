@@ -60,8 +60,8 @@ const nodes = fc.record({
   wanted: amounts,
 });
 
-test('the victims suffice, may be preempted, and are found whenever there are any', () => {
-  fc.assert(
+test('the victims suffice, may be preempted, and are found whenever there are any', async () => {
+  await fc.assert(
     fc.property(nodes, ({ pods, wanted }) => {
       const needs = needsOf(wanted);
       const candidates = pods.filter((pod) => isPreemptable(preemptor, pod));
@@ -80,8 +80,8 @@ test('the victims suffice, may be preempted, and are found whenever there are an
   );
 });
 
-test('no pod of a class is preempted while all pods of the lower classes suffice', () => {
-  fc.assert(
+test('no pod of a class is preempted while all pods of the lower classes suffice', async () => {
+  await fc.assert(
     fc.property(nodes, ({ pods, wanted }) => {
       const needs = needsOf(wanted);
       const plan = planPreemption(preemptor, pods, needs);
@@ -96,12 +96,12 @@ test('no pod of a class is preempted while all pods of the lower classes suffice
   );
 });
 
-test('the victim set is minimal for one class and one resource', () => {
+test('the victim set is minimal for one class and one resource', async () => {
   const one = fc.record({
     shapes: fc.array(fc.integer({ min: 1, max: 6 }), { minLength: 1, maxLength: 7 }),
     amount: fc.integer({ min: 1, max: 20 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(one, ({ shapes, amount }) => {
       const pods = shapes.map((cpu, index) => podOf({ cpu, memory: 0, isLimited: false, priority: 0 }, index));
       const plan = planPreemption(preemptor, pods, needsOf({ cpu: amount }));

@@ -36,8 +36,8 @@ const step = fc.oneof(
   fc.record({ type: fc.constant('end' as const), phase: fc.constantFrom(...phases), hasWritten: fc.boolean() }),
 );
 
-test('stages run one at a time, on schedule, and never on a version older than the last write', () => {
-  fc.assert(
+test('stages run one at a time, on schedule, and never on a version older than the last write', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), fc.nat(), (steps, seed) => {
       const stages = read.type === 'read' ? read.stages : [];
       const pool = new AddressPool('10.1.0.0/24');

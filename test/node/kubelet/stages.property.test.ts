@@ -28,8 +28,8 @@ const { json } = fc.letrec<{ json: Json }>((tie) => ({
   ),
 }));
 
-test('any expression parses or is rejected, and parsed ones evaluate without throwing', () => {
-  fc.assert(
+test('any expression parses or is rejected, and parsed ones evaluate without throwing', async () => {
+  await fc.assert(
     fc.property(fc.array(word, { maxLength: 8 }), json, (words, object) => {
       const parsed = parseQuery(words.join(' '));
       if (parsed.type === 'malformed') expect(parsed.message).not.toBe('');
@@ -50,8 +50,8 @@ const { part } = fc.letrec<{ part: Json }>((tie) => ({
   ),
 }));
 
-test('any manifest parses or is rejected with a location', () => {
-  fc.assert(
+test('any manifest parses or is rejected with a location', async () => {
+  await fc.assert(
     fc.property(part, (spec) => {
       const manifest = { apiVersion: 'kwok.x-k8s.io/v1alpha1', kind: 'Stage', metadata: { name: 'a' }, spec };
       const read = readStage(manifest);
@@ -62,14 +62,14 @@ test('any manifest parses or is rejected with a location', () => {
   );
 });
 
-test('the stage that is chosen matches, and its delay lies between its bounds', () => {
+test('the stage that is chosen matches, and its delay lies between its bounds', async () => {
   const metadata = fc.record({ labels: fc.dictionary(fieldNames, fc.constantFrom('x', 'y')) });
   const stage = fc.record({
     weight: fc.nat(5),
     selector: fc.record({ matchLabels: fc.dictionary(fieldNames, fc.constantFrom('x', 'y'), { maxKeys: 1 }) }),
     delay: fc.record({ durationMilliseconds: fc.nat(1_000), jitterDurationMilliseconds: fc.nat(1_000) }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(stage, { maxLength: 4 }), metadata, fc.nat(), (specs, own, seed) => {
       const stages = specs.map((spec, index) => {
         const resourceRef = { kind: 'Pod' };
@@ -103,8 +103,8 @@ test('the stage that is chosen matches, and its delay lies between its bounds', 
   );
 });
 
-test('durations as Go prints them are read back', () => {
-  fc.assert(
+test('durations as Go prints them are read back', async () => {
+  await fc.assert(
     fc.property(fc.nat(100_000_000), (durationMs) => {
       expect(parseGoDuration(goDuration(durationMs))).toBeCloseTo(durationMs, 3);
     }),

@@ -18,10 +18,10 @@ test('a resolver file uses all nameserver lines, and the last line of other dire
   expect(parseResolverFile('')).toEqual({ servers: [], searches: [], options: [] });
 });
 
-test('a written file parses to the same values', () => {
+test('a written file parses to the same values', async () => {
   const word = fc.stringMatching(/^[a-z0-9:]+$/);
   const settings = fc.record({ servers: fc.array(word), searches: fc.array(word), options: fc.array(word) });
-  fc.assert(
+  await fc.assert(
     fc.property(settings, (each) => {
       expect(parseResolverFile(formatResolverFile(each))).toEqual(each);
     }),

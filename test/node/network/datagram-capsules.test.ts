@@ -9,9 +9,9 @@ test('a datagram has the bytes of RFC 9297 and RFC 9298', () => {
   expect([...datagramCapsule(new Uint8Array(16_383)).subarray(0, 6)]).toEqual([0, 0x80, 0, 0x40, 0, 0]);
 });
 
-test('datagrams are the same after they were sent in pieces', () => {
+test('datagrams are the same after they were sent in pieces', async () => {
   const datagrams = fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(datagrams, fc.integer({ min: 1, max: 100 }), (sent, size) => {
       const stream = Buffer.concat(sent.map(datagramCapsule));
       const reader = new CapsuleReader();

@@ -43,8 +43,8 @@ const change = fc.oneof(
   fc.record({ type: fc.constant('turn' as const) }),
 );
 
-test('incremental changes add up to the full route table', () => {
-  fc.assert(
+test('incremental changes add up to the full route table', async () => {
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 40 }), (changes) => {
       const services = new ServiceTable();
       const slices = new Map<string, ReturnType<typeof slice>>();
@@ -80,8 +80,8 @@ test('incremental changes add up to the full route table', () => {
   );
 });
 
-test('10,000 connections spread evenly', () => {
-  fc.assert(
+test('10,000 connections spread evenly', async () => {
+  await fc.assert(
     fc.property(fc.integer(), fc.integer({ min: 1, max: 40 }), (seed, count) => {
       const table = new RouteTable(new Random(seed));
       const endpoints = Array.from({ length: count }, (_, index) => ({ host: `p${index}`, port: 1 }));

@@ -53,8 +53,8 @@ const { body } = fc.letrec<{ body: string }>((tie) => ({
   ),
 }));
 
-test('any template parses or is rejected, and parsed ones render or fail', () => {
-  fc.assert(
+test('any template parses or is rejected, and parsed ones render or fail', async () => {
+  await fc.assert(
     fc.property(pieces, data, (parts, value) => {
       const parsed = parseTemplate(parts.join(''));
       if (parsed.type === 'faulty') expect(parsed.line).toBeGreaterThan(0);
@@ -64,8 +64,8 @@ test('any template parses or is rejected, and parsed ones render or fail', () =>
   );
 });
 
-test('balanced blocks always parse, and render deterministically within bounds', () => {
-  fc.assert(
+test('balanced blocks always parse, and render deterministically within bounds', async () => {
+  await fc.assert(
     fc.property(body, data, (text, value) => {
       const parsed = parseTemplate(text);
       if (parsed.type === 'faulty') throw new Error(parsed.message);
@@ -77,8 +77,8 @@ test('balanced blocks always parse, and render deterministically within bounds',
   );
 });
 
-test('text without actions renders unchanged', () => {
-  fc.assert(
+test('text without actions renders unchanged', async () => {
+  await fc.assert(
     fc.property(fc.string(), (text) => {
       fc.pre(!text.includes('{{'));
       const parsed = parseTemplate(text);
@@ -87,8 +87,8 @@ test('text without actions renders unchanged', () => {
   );
 });
 
-test('string literals and data are printed verbatim', () => {
-  fc.assert(
+test('string literals and data are printed verbatim', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary-ascii' }), data, (text, value) => {
       const parsed = parseTemplate(`{{ ${JSON.stringify(text)} }}|{{ . }}`);
       const rendered = parsed.type === 'parsed' ? parsed.template.render(value) : parsed;

@@ -30,10 +30,10 @@ test.each(['index.html', '..data', '.env', 'console', 'nul-device', 'com10', 'An
   (name) => expect(escapedForWindows(name)).toBe(name),
 );
 
-test('each name is one ordinary file on Windows, and can be read back', () => {
+test('each name is one ordinary file on Windows, and can be read back', async () => {
   const pieces = ['..', '.', ' ', '\\', 'C:', ':', '::$DATA', 'CON', 'nul', 'Com1', 'LPT¹', 'a', '*', '?', '"', '\n'];
   const names = fc.array(fc.constantFrom(...pieces), { minLength: 1, maxLength: 5 }).map((all) => all.join(''));
-  fc.assert(
+  await fc.assert(
     fc.property(names, (name) => {
       const escaped = escapedForWindows(name);
       expect(win32.dirname(win32.resolve('D:\\root', escaped))).toBe('D:\\root');

@@ -15,9 +15,9 @@ const steps = fc.array(
   { maxLength: 8 },
 );
 
-test.each(['b', 'a'])('a watch from thread a of an actor on %s survives any loss of messages', (thread) => {
+test.each(['b', 'a'])('a watch from thread a of an actor on %s survives any loss of messages', async (thread) => {
   const path = `${thread}/two`;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(), steps, (seed, planned) => {
       const watch = { type: 'watch', path } as const;
       const watcher = (input) => {

@@ -16,8 +16,8 @@ const links = {
 const sent = (value: unknown, link = links['between threads']) =>
   decodePayload(link([operation.reply, 1, encodePayload(value, 'message')])[2], (path) => ({ path }));
 
-test.each(Object.entries(links))('a value arrives as structuredClone delivers it, %s', (_name, link) => {
-  fc.assert(
+test.each(Object.entries(links))('a value arrives as structuredClone delivers it, %s', async (_name, link) => {
+  await fc.assert(
     fc.property(cloneable, (value) => deepStrictEqual(shapeOf(sent(value, link)), shapeOf(structuredClone(value)))),
     { numRuns: 1_000 },
   );

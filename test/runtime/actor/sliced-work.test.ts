@@ -30,9 +30,9 @@ test('each flow that waits for work gets its error', () => {
   expect(() => waiting.next()).toThrow(SyntaxError);
 });
 
-test('JSON that is written in slices has the same text', () => {
+test('JSON that is written in slices has the same text', async () => {
   const isSame = (tree, depth: number) => utf8Text(atOnce(slicedJson(tree, depth))) === jsonText(tree);
-  fc.assert(fc.property(fc.jsonValue(), fc.nat(4), isSame), { seed: 1, numRuns: 300 });
+  await fc.assert(fc.property(fc.jsonValue(), fc.nat(4), isSame), { seed: 1, numRuns: 300 });
 });
 
 test('megabytes are joined in slices, and a usual list at once', () => {

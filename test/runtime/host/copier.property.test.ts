@@ -43,7 +43,7 @@ function objectsIn(value: unknown): unknown[] {
   return typeof value === 'object' && value !== null ? [value, ...Object.values(value).flatMap(objectsIn)] : [];
 }
 
-test('a copy equals what the codec gives, and has no object or memory of the original', () => {
+test('a copy equals what the codec gives, and has no object or memory of the original', async () => {
   const copier = new Copier();
   const property = fc.property(data, (body) => {
     const { envelope } = copier.copy(reply(body));
@@ -51,7 +51,7 @@ test('a copy equals what the codec gives, and has no object or memory of the ori
     const own = new Set(objectsIn(body));
     expect(objectsIn(envelope).filter((object) => own.has(object))).toEqual([]);
   });
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
 });
 
 test('a copy takes about as much of a window as the encoded message', () => {

@@ -15,8 +15,8 @@ const rule = fc.record(
   { requiredKeys: ['from', 'to', 'drop'] },
 );
 
-test('the candidates have all rules that apply, once and in their order', () => {
-  fc.assert(
+test('the candidates have all rules that apply, once and in their order', async () => {
+  await fc.assert(
     fc.property(fc.array(rule, { minLength: 17, maxLength: 60 }), path, path, (rules, from, to) => {
       const applying = (all: typeof rules) => all.filter((each) => isCut([each], from, to));
       expect(applying([...new RuleIndex(rules).candidates(from, to)])).toEqual(applying(rules));

@@ -7,9 +7,9 @@ import { containsKey, isSingleKey, type KeyRange, prefixRange, singleKey } from 
 const key = fc.string({ maxLength: 2, unit: fc.constantFrom('a', 'b', 'c', '\0', '\xff') });
 const range: fc.Arbitrary<KeyRange> = fc.record({ start: key, end: fc.option(key) });
 
-test('a query agrees with a linear scan of all ranges', () => {
+test('a query agrees with a linear scan of all ranges', async () => {
   const call = fc.record({ range, item: fc.nat(3), isRemoval: fc.boolean() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(call, { maxLength: 40 }), fc.array(key, { minLength: 1, maxLength: 8 }), (calls, queries) => {
       const index = new IntervalIndex<string>();
       const model = new Map<string, KeyRange>();
@@ -34,16 +34,16 @@ test('a query agrees with a linear scan of all ranges', () => {
   );
 });
 
-test('a prefix range holds exactly the keys with that prefix', () => {
-  fc.assert(
+test('a prefix range holds exactly the keys with that prefix', async () => {
+  await fc.assert(
     fc.property(key, key, (prefix, other) => {
       expect(containsKey(prefixRange(prefix), other)).toBe(other.startsWith(prefix));
     }),
   );
 });
 
-test('the range of a single key holds that key alone, and is recognized', () => {
-  fc.assert(
+test('the range of a single key holds that key alone, and is recognized', async () => {
+  await fc.assert(
     fc.property(key, key, (only, other) => {
       expect(containsKey(singleKey(only), other)).toBe(only === other);
       expect(isSingleKey(singleKey(only))).toBe(true);

@@ -32,8 +32,8 @@ test('the encoding of a change matches that of earlier versions', () => {
   expect(Buffer.from(bytes).toString('hex')).toBe('0100000102400800000000000007');
 });
 
-test('membership invariants hold for any proposals', () => {
-  fc.assert(
+test('membership invariants hold for any proposals', async () => {
+  await fc.assert(
     fc.property(start, fc.array(change, { maxLength: 6 }), (before, changes) => {
       let membership = before;
       for (const each of changes) membership = apply(membership, each) ?? membership;
@@ -44,9 +44,9 @@ test('membership invariants hold for any proposals', () => {
   );
 });
 
-test('a change moves at most one voter', () => {
+test('a change moves at most one voter', async () => {
   let moves = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(start, step, (before, each) => {
       const after = apply(before, { ...each, context: new Uint8Array(0) });
       if (after === null) return;
@@ -59,8 +59,8 @@ test('a change moves at most one voter', () => {
   expect(moves).toBeGreaterThan(0);
 });
 
-test('a change round-trips through its encoding', () => {
-  fc.assert(
+test('a change round-trips through its encoding', async () => {
+  await fc.assert(
     fc.property(change, (given) => {
       const decoded = decodeMembershipChange(encodeMembershipChange(given));
       expect({ ...decoded, context: [...decoded.context] }).toEqual({ ...given, context: [...given.context] });

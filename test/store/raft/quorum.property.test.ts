@@ -15,8 +15,8 @@ function majority(all: readonly ReplicaId[], predicate: (voter: ReplicaId) => bo
   return all.length === 0 || all.filter(predicate).length > all.length / 2;
 }
 
-test('the quorum value is the largest that a majority has reached', () => {
-  fc.assert(
+test('the quorum value is the largest that a majority has reached', async () => {
+  await fc.assert(
     fc.property(voters, values, (all, acknowledged) => {
       const reached = (voter: ReplicaId): number => acknowledged[voter - 1] ?? 0;
       const isReached = (value: number): boolean => majority(all, (voter) => reached(voter) >= value);
@@ -28,8 +28,8 @@ test('the quorum value is the largest that a majority has reached', () => {
   );
 });
 
-test('a vote is won by a majority, lost when one is out of reach, and pending otherwise', () => {
-  fc.assert(
+test('a vote is won by a majority, lost when one is out of reach, and pending otherwise', async () => {
+  await fc.assert(
     fc.property(voters, ballots, (all, ballot) => {
       const votes = new Map<ReplicaId, boolean>();
       ballot.forEach((vote, index) => {

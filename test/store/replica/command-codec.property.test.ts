@@ -88,8 +88,8 @@ const batch: fc.Arbitrary<CommandBatch> = fc
   })
   .filter(({ quotaBytes, reserveBytes }) => quotaBytes !== null || reserveBytes === null);
 
-test('every batch round-trips', () => {
-  fc.assert(
+test('every batch round-trips', async () => {
+  await fc.assert(
     fc.property(batch, (original) => {
       expect(decodeBatch(encodeBatch(original))).toEqual(original);
     }),
@@ -97,9 +97,9 @@ test('every batch round-trips', () => {
   );
 });
 
-test('the encoding is canonical: corrupted bytes that decode encode to the same bytes', () => {
+test('the encoding is canonical: corrupted bytes that decode encode to the same bytes', async () => {
   let accepted = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(batch, fc.nat(), fc.nat(255), fc.boolean(), (original, position, byte, isCut) => {
       const damaged = encodeBatch(original);
       const at = position % damaged.length;

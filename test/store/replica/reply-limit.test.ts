@@ -61,7 +61,7 @@ test('a read above the limit is refused with advice, and a backup of the same ke
   expect(new Set(step.value.keyValues.map(({ key }) => key)).size).toBe(70);
 });
 
-test('no transaction returns more than its limit, whatever it writes before it reads', () => {
+test('no transaction returns more than its limit, whatever it writes before it reads', async () => {
   const key = fc.constantFrom('a', 'b', 'c', 'd');
   const value = fc.nat(3_000).map((length) => new Uint8Array(length));
   const range = fc.oneof(
@@ -93,7 +93,7 @@ test('no transaction returns more than its limit, whatever it writes before it r
     const bytes = result.type === 'transaction' ? sizeOf(result) : 0;
     if (bytes > 0) expect(run(bytes - 1).type).toBe('replyTooLarge');
   });
-  fc.assert(property, { numRuns: 2_000 });
+  await fc.assert(property, { numRuns: 2_000 });
 });
 
 test('a transaction whose counts or compares would examine too many keys has no effect', () => {

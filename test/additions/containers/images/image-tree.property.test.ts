@@ -57,8 +57,8 @@ class PathModel {
   }
 }
 
-test('layers of files, folders and whiteouts agree with the model', () => {
-  fc.assert(
+test('layers of files, folders and whiteouts agree with the model', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.array(plainEntry, { maxLength: 8 }), { maxLength: 4 }), (layers) => {
       const tree = new ImageTree();
       const model = new PathModel();
@@ -88,8 +88,8 @@ const archiveEntry = fc.record({
   ),
 });
 
-test('any archive unpacks below its root, in a valid creation order', () => {
-  fc.assert(
+test('any archive unpacks below its root, in a valid creation order', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.array(archiveEntry, { maxLength: 8 }), { maxLength: 4 }), (layers) => {
       const tree = new ImageTree();
       try {

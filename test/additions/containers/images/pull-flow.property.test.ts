@@ -50,8 +50,8 @@ const response = fc.oneof(
   fc.constant({ type: 'failed' as const, message: 'gone' }),
 );
 
-test('a pull terminates for any registry responses', () => {
-  fc.assert(
+test('a pull terminates for any registry responses', async () => {
+  await fc.assert(
     fc.property(fc.array(response, { maxLength: 40 }), (responses) => {
       const flow = pullImage(parseReference('127.0.0.1:5000/a') as ImageReference, [{ username: 'u', password: 'p' }]);
       const fetched: string[] = [];

@@ -40,8 +40,8 @@ const request = fc.record({
   body: fc.constantFrom(...contents),
 });
 
-test('every request gets one response, and acknowledged writes survive a restart', () => {
-  fc.assert(
+test('every request gets one response, and acknowledged writes survive a restart', async () => {
+  await fc.assert(
     fc.property(fc.array(request, { maxLength: 40 }), (requests) => {
       let registry = new MemoryRegistry();
       let place = '/v2/a/blobs/uploads/none';

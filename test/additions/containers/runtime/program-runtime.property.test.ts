@@ -240,8 +240,8 @@ function sandboxOf(which: number) {
   };
 }
 
-test('after any history every request was answered once, and nothing is left', () => {
-  fc.assert(
+test('after any history every request was answered once, and nothing is left', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), fc.integer({ min: 1, max: 3 }), (steps, startsAtOnce) => {
       const world = new World(startsAtOnce);
       for (const each of steps) world.take(each);

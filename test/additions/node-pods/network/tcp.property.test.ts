@@ -10,8 +10,8 @@ const step = fc.oneof(
   fc.record({ waitMs: fc.constantFrom(0, 1, 50, 199, 200, 1_000, 9_000) }),
 );
 
-test('each byte arrives once and in order, and the end comes last', () => {
-  fc.assert(
+test('each byte arrives once and in order, and the end comes last', async () => {
+  await fc.assert(
     fc.property(fc.nat(), fc.array(step, { maxLength: 40, size: 'max' }), (seed, steps) => {
       const sockets = { a: 1, b: -1 };
       const sent = { a: [], b: [] };
@@ -42,8 +42,8 @@ test('each byte arrives once and in order, and the end comes last', () => {
   );
 });
 
-test('a socket that is closed still delivers its reply, although the request comes again', () => {
-  fc.assert(
+test('a socket that is closed still delivers its reply, although the request comes again', async () => {
+  await fc.assert(
     fc.property(fc.nat(), fc.integer({ min: 1, max: 20_000 }), (seed, cutMs) => {
       const received = [];
       const hosts = new Hosts(seed, (name, event) => {

@@ -104,9 +104,9 @@ function treeOf(files: Files, at = '/'): readonly string[] {
     });
 }
 
-test.runIf(has('symbolicLinks'))('the in-memory and the real file system agree on every operation', () => {
+test.runIf(has('symbolicLinks'))('the in-memory and the real file system agree on every operation', async () => {
   let count = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 25 }), (steps) => {
       count += 1;
       const root = join(folder, String(count));

@@ -50,9 +50,9 @@ const pieces = [
   '2>&1',
 ];
 
-test('any string parses or gives a syntax error', () => {
+test('any string parses or gives a syntax error', async () => {
   const text = fc.array(fc.oneof(fc.constantFrom(...pieces), fc.string({ maxLength: 3 })), { maxLength: 24 });
-  fc.assert(
+  await fc.assert(
     fc.property(text, (parts) => {
       try {
         parseScript(parts.join(''));

@@ -67,8 +67,8 @@ const tree = fc.uniqueArray(fc.tuple(path, fc.uint8Array({ maxLength: 1_500 })),
   maxLength: 6,
 });
 
-test('files round-trip through an archive', () => {
-  fc.assert(
+test('files round-trip through an archive', async () => {
+  await fc.assert(
     fc.property(tree, fc.boolean(), (entries, isCompressed) => {
       const [source, target] = [emptyFiles(), emptyFiles()];
       source.mkdir('/in', { recursive: true });
@@ -85,12 +85,12 @@ test('files round-trip through an archive', () => {
   );
 });
 
-test('a truncated or corrupted archive either unpacks or gives an error', () => {
+test('a truncated or corrupted archive either unpacks or gives an error', async () => {
   const source = emptyFiles();
   write(source, '/in/a', utf8('a'.repeat(700)));
   write(source, `/in/${'long'.repeat(40)}`, utf8('b'));
   const { stdout } = run(source, ['tar', 'cf', '-', 'in']);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(stdout.length), fc.nat(stdout.length - 1), fc.nat(255), (length, at, byte) => {
       const cut = run(emptyFiles(), ['tar', 'xf', '-'], stdout.subarray(0, length));
       const isWhole = cut.code === 0;

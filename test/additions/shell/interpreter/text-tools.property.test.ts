@@ -61,8 +61,8 @@ test.each([
   [['tail', '-n', '+3']],
   [['tail', '-c', '5']],
   [['tail', '-c', '+5']],
-])('%j', (command) => {
-  fc.assert(
+])('%j', async (command) => {
+  await fc.assert(
     fc.property(input, cuts, (characters, places) => {
       const whole = concatBytes(characters);
       const edges = [0, ...places.filter((place) => place < whole.length).sort((a, b) => a - b), whole.length];
@@ -107,12 +107,12 @@ function lastLines(text: string, count: number): string {
   return count === 0 ? '' : lines.slice(-count).join('');
 }
 
-test('the tail buffer retains only the last lines or bytes of a stream', () => {
+test('the tail buffer retains only the last lines or bytes of a stream', async () => {
   const piece = fc.oneof(
     fc.constantFrom('\n', 'a\n', 'b'),
     fc.nat(70_000).map((length) => `${'x'.repeat(length)}\n`),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 8 }), fc.nat(4), fc.nat(80_000), (pieces, lines, bytes) => {
       const [byLines, byBytes] = [
         new KeptEnd({ type: 'lines', count: lines }, new ShellMemory().open()),

@@ -114,7 +114,7 @@ test('the store returns when a failing disk and other faults end at the same mom
     fc.record({ kill: fc.constantFrom(...targets) }),
   );
   const timed = fc.tuple(other, fc.integer({ min: 0, max: 12 })).map(([fault, ms]) => ({ ...fault, at: `${ms}ms` }));
-  const property = fc.asyncProperty(fc.array(timed, { minLength: 1, maxLength: 2 }), fc.nat(), async (others, seed) => {
+  const property = fc.property(fc.array(timed, { minLength: 1, maxLength: 2 }), fc.nat(), async (others, seed) => {
     await using cluster = await Cluster.start({ simulated: { seed }, masters: 1, kubernetes: false });
     const steps = [{ failingDisk: 'master-0', chance: 1 }, ...others].map((step) => ({ ...step, for: '5s' }));
     const ending = new AbortController();

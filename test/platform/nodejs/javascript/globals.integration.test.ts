@@ -37,7 +37,7 @@ const scripts = fc.record({
 test.each(Object.entries(places))('generated calls of timers do the same as in Node.js %s', async (_, options) => {
   const { actor } = await start(options);
   await fc.assert(
-    fc.asyncProperty(scripts, async (script) => {
+    fc.property(scripts, async (script) => {
       expect(await actor.ask('play', script, patient)).toEqual(await play(script));
     }),
   );

@@ -127,7 +127,7 @@ test.each([
   onTestFinished(() => void Reflect.deleteProperty(globalThis, 'ofMain'));
   const names = Object.keys(events);
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.constantFrom(...names), { minLength: 3, maxLength: 5 }), async (sequence) => {
+    fc.property(fc.array(fc.constantFrom(...names), { minLength: 3, maxLength: 5 }), async (sequence) => {
       expect(await observe({ simulated: { seed: 1 } }, thread, sequence)).toEqual(await observe({}, thread, sequence));
     }),
     { numRuns: process.env.SECOND_RUNS === 'yes' ? 20 : 3, examples: [[names]], endOnFailure: true },

@@ -56,7 +56,7 @@ test.each(Object.keys({ ...escapes, ...warned }))('the verdict names the line th
     setup: (cluster) => cluster.spawn('actor', module),
     workloads,
   });
-  expect(verdict.text).toMatch(new RegExp(`real-work-actor\\.mjs:\\d+ calls ${name}, which is real`));
+  expect(verdict.text).toMatch(new RegExp(`real-work-actor\\.mjs:\\d+ calls ${name}, which is (a )?real`));
   expect(verdict.outcome).toBe('unknown');
   expect(verdict.text.includes('add accept:'), 'only an escape cannot be accepted').toBe(!(name in escapes));
 });
