@@ -143,6 +143,18 @@ test('a rollout beyond its surge, or below what must stay available, is detected
   expect(checkRollouts(historyOf(...begun, set('old', 1, 3, '1')))).toEqual([]);
 });
 
+test('only a fault exempts a step of a rollout that fits the Deployment of long ago', () => {
+  const later = Array(400).fill(pod('a', ''));
+  const grown = (size) => [deployment(3), deployment(0), ...later, set('new', size, 0)];
+  expect(checkRollouts(grown(3))).toEqual([]);
+  expect(checkRollouts(grown(3), withoutFaults)).toHaveLength(1);
+  expect(checkRollouts(grown(5))).toHaveLength(1);
+  const shrunk = (size) => [deployment(2), set('old', 3, 3), deployment(3), ...later, set('old', size, 3)];
+  expect(checkRollouts(shrunk(2))).toEqual([]);
+  expect(checkRollouts(shrunk(2), withoutFaults)).toHaveLength(1);
+  expect(checkRollouts(shrunk(1))).toHaveLength(1);
+});
+
 test('detects an overcommitted node, unless another pod has ended', () => {
   const node: Change = [
     '/registry/nodes/node-1',

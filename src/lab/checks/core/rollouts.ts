@@ -11,14 +11,21 @@ import type { Deployment } from '../../../kubernetes/kinds/deployment/strategy.t
 import type { Pod } from '../../../kubernetes/kinds/pod/types.ts';
 import type { ReplicaSet } from '../../../kubernetes/kinds/replicaset/strategy.ts';
 import { isActive } from './cluster-state.ts';
-import { type HistoryCheck, PodCensus, Recent, unlessLateWrite } from './history.ts';
+import { type HistoryCheck, PodCensus, Recent, unlessLateWrite, type Violation } from './history.ts';
 
 const desiredReplicas = 'deployment.kubernetes.io/desired-replicas';
+
+interface Bounds {
+  readonly ceiling: number;
+  readonly floor: number;
+}
 
 interface Rollout {
   /** Most pods allowed, and fewest available ones. */
   readonly ceiling: Recent<number>;
   readonly floor: Recent<number>;
+  /** Each ceiling and floor that the Deployment has had, and since when. */
+  readonly bounds: (Bounds & { readonly sinceMs: number })[];
   readonly sizes: Map<string, number>;
   /** Size of the Deployment that each ReplicaSet was last scaled for. */
   readonly scaledFor: Map<string, string | undefined>;
@@ -34,8 +41,15 @@ export function checkRollouts(): HistoryCheck {
     const rollout = resource === 'replicasets' ? rollouts.get(controllerOf(set)?.uid ?? '') : undefined;
     const problem = rollout === undefined ? null : noteReplicaSet(rollout, set, object === null, atMs);
     const isAdopted = previous !== null && controllerOf(previous)?.uid !== controllerOf(set)?.uid;
-    return problem === null || isAdopted ? null : `${nameOf(set)} ${problem}`;
+    return isAdopted ? null : problem;
   };
+}
+
+/** A write that fits an earlier spec can have been decided for it, if a fault has delayed the write since then. */
+function unlessDecidedEarlier(text: string, { bounds }: Rollout, fits: (earlier: Bounds) => boolean): Violation {
+  const index = bounds.findLastIndex(fits);
+  const untilMs = index < 0 ? undefined : bounds[index + 1]?.sinceMs;
+  return untilMs === undefined ? text : unlessLateWrite(text, untilMs);
 }
 
 function noteDeployment(rollouts: Map<string, Rollout>, deployment: Deployment, atMs: number): void {
@@ -43,6 +57,7 @@ function noteDeployment(rollouts: Map<string, Rollout>, deployment: Deployment, 
   const rollout = known ?? {
     ceiling: new Recent(),
     floor: new Recent(),
+    bounds: [],
     sizes: new Map(),
     scaledFor: new Map(),
     available: new Map(),
@@ -52,12 +67,16 @@ function noteDeployment(rollouts: Map<string, Rollout>, deployment: Deployment, 
   const { maxSurge = 0, maxUnavailable = replicas } = strategy?.rollingUpdate ?? {};
   const share = (amount: number | string): number =>
     typeof amount === 'number' ? amount : (Number.parseInt(amount, 10) * replicas) / 100;
-  rollout.ceiling.add(atMs, replicas + Math.ceil(share(maxSurge)));
+  const ceiling = replicas + Math.ceil(share(maxSurge));
   // If both round to zero, one pod may be unavailable.
-  rollout.floor.add(atMs, replicas - Math.max(Math.floor(share(maxUnavailable)), share(maxSurge) === 0 ? 1 : 0));
+  const floor = replicas - Math.max(Math.floor(share(maxUnavailable)), share(maxSurge) === 0 ? 1 : 0);
+  rollout.ceiling.add(atMs, ceiling);
+  rollout.floor.add(atMs, floor);
+  const last = rollout.bounds.at(-1);
+  if (last?.ceiling !== ceiling || last.floor !== floor) rollout.bounds.push({ ceiling, floor, sinceMs: atMs });
 }
 
-function noteReplicaSet(rollout: Rollout, set: ReplicaSet, isGone: boolean, atMs: number): string | null {
+function noteReplicaSet(rollout: Rollout, set: ReplicaSet, isGone: boolean, atMs: number): Violation | null {
   const uid = uidOf(set);
   if (isGone) {
     // With its Deployment, or as history that nobody needs.
@@ -77,9 +96,9 @@ function noteReplicaSet(rollout: Rollout, set: ReplicaSet, isGone: boolean, atMs
   if (size > before) {
     const total = [...rollout.sizes.values()].reduce((sum, one) => sum + one, 0);
     const ceiling = Math.max(...rollout.ceiling.at(atMs));
-    return total > ceiling
-      ? `grew from ${before} to ${size}, which makes ${total} pods where the maximum is ${ceiling}`
-      : null;
+    if (total <= ceiling) return null;
+    const text = `${nameOf(set)} grew from ${before} to ${size}, which makes ${total} pods where the maximum is ${ceiling}`;
+    return unlessDecidedEarlier(text, rollout, (earlier) => total <= earlier.ceiling);
   }
   const floor = Math.min(...rollout.floor.at(atMs));
   const lefts = beliefs.map((belief) => availableOf(rollout, atMs, belief));
@@ -87,7 +106,8 @@ function noteReplicaSet(rollout: Rollout, set: ReplicaSet, isGone: boolean, atMs
   if (size === before || isScaling || left >= floor) return null;
   // The controller may remove pods that it could know to be unavailable.
   if (lefts.some((after, index) => after >= (availableBefore[index] ?? 0))) return null;
-  return `shrank from ${before} to ${size}, which leaves ${left} available where the minimum is ${floor}`;
+  const text = `${nameOf(set)} shrank from ${before} to ${size}, which leaves ${left} available where the minimum is ${floor}`;
+  return unlessDecidedEarlier(text, rollout, (earlier) => left >= earlier.floor);
 }
 
 /** The most and the fewest available pods that were reported recently. A lagging cache may have shown either. */
