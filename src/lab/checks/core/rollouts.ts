@@ -54,7 +54,7 @@ function unlessDecidedEarlier(text: string, { bounds }: Rollout, fits: (earlier:
 
 function noteDeployment(rollouts: Map<string, Rollout>, deployment: Deployment, atMs: number): void {
   const known = rollouts.get(uidOf(deployment));
-  const rollout = known ?? {
+  const rollout: Rollout = known ?? {
     ceiling: new Recent(),
     floor: new Recent(),
     bounds: [],
