@@ -8,6 +8,7 @@ import type { MonotonicMs } from '../../src/base/brand.ts';
 import type { Effect } from '../../src/runtime/actor/effect.ts';
 import type { StreamId } from '../../src/runtime/actor/input.ts';
 import type { Revision } from '../../src/store/mvcc/key-value.ts';
+import { watchResponseBytesMax, watchResponseEventsMax } from '../../src/store/mvcc/limits.ts';
 import { returnedBytes } from '../../src/store/mvcc/reply-size.ts';
 import type { WatcherId } from '../../src/store/mvcc/watcher.ts';
 import type { WatchItem, WatchRequest } from '../../src/store/protocol/store.ts';
@@ -29,10 +30,6 @@ interface Stream {
   /** The time of the last item for this subscriber. */
   reportedAtMs: MonotonicMs;
 }
-
-/** The maximum number of events in one item. Items are limited, so that a heartbeat waits for one item at most. */
-const eventsPerItem = 500;
-const bytesPerItem = 64 * 1024;
 
 export const leaderlessTimer = 'leaderless';
 
@@ -140,7 +137,8 @@ export class WatchStreams {
       stream.held = null;
     }
     while (stream.isReady && stream.credit > 0 && stream.held === null) {
-      const pulled = this.#replica.pullWatch(stream.watcher, eventsPerItem, stream.itemBytesMax ?? bytesPerItem);
+      const bytesMax = stream.itemBytesMax ?? watchResponseBytesMax;
+      const pulled = this.#replica.pullWatch(stream.watcher, watchResponseEventsMax, bytesMax);
       if (pulled === null) break;
       if (pulled.type === 'cancelled') {
         effects.push(this.#item(stream, { type: 'compacted', compactRevision: pulled.compactRevision }, nowMs));

@@ -21,5 +21,9 @@ export const snapshotChunkBytesMax = 64 * 1024;
 /** Revisions that one pull of a watcher can read, including revisions without matching events. */
 export const pullRevisionsMax = 10_000;
 
-/** The most responses that a watcher saves from a compaction, and the size of each. */
-export const savedResponses = { count: 64, events: 500, bytes: 64 * 1024 };
+/** The events in one response to a watcher, and their size. A heartbeat has to wait for at most one response. */
+export const watchResponseEventsMax = 500;
+export const watchResponseBytesMax = 64 * 1024;
+
+/** The most responses that a watcher saves from a compaction. */
+export const savedResponsesMax = 64;

@@ -18,7 +18,7 @@ import type { Event } from './event.ts';
 import { IntervalIndex } from './interval-index.ts';
 import { costBytes, type Revision } from './key-value.ts';
 import type { Keyspace } from './keyspace.ts';
-import { pullRevisionsMax, savedResponses } from './limits.ts';
+import { pullRevisionsMax, savedResponsesMax, watchResponseBytesMax, watchResponseEventsMax } from './limits.ts';
 import {
   makeWatcher,
   type PullResult,
@@ -103,8 +103,8 @@ export class WatchHub {
     for (const watcher of this.#ready) {
       const { isPending, nextRevision, beganAt } = watcher;
       if (!isPending || nextRevision <= beganAt || nextRevision < this.#keyspace.compactRevision) continue;
-      while (watcher.nextRevision <= revision && watcher.saved.length < savedResponses.count) {
-        const response = this.#read(watcher, savedResponses.events, savedResponses.bytes);
+      while (watcher.nextRevision <= revision && watcher.saved.length < savedResponsesMax) {
+        const response = this.#read(watcher, watchResponseEventsMax, watchResponseBytesMax);
         watcher.saved.push({ ...response, more: true });
         watcher.isPending = true;
       }

@@ -1,5 +1,5 @@
 /**
- * Gives access to the internal state of Vitest 4 in the thread of a test, so that the files of actors count in its
+ * Gives access to the internal state of Vitest in the thread of a test, so that the files of actors count in its
  * coverage report. None of it is public API, so callers expect it to fail.
  */
 import { readFileSync } from 'node:fs';
