@@ -34,7 +34,7 @@ export const shortcutTable = {
     real: 'It keeps 5 to 10 minutes.',
   },
   otherMasters: {
-    taken: 'API servers can use the replicas of other masters, and controllers and scheduler their API servers.',
+    taken: 'An API server can use the replica of any master, and the controllers and scheduler can use any API server.',
     real: 'As with kubeadm, they use those of their own master, if it has them.',
   },
   preferredReplica: {
@@ -59,7 +59,7 @@ export const shortcutTable = {
   },
   earlyTakeover: {
     taken: 'Controllers and scheduler are elected in the store. The lease of a dead or stopping leader ends at once.',
-    real: 'They poll a Lease through the API until it expires, and exit if they lose it. Only the scheduler releases it.',
+    real: 'They poll a Lease until it expires, and exit if they lose it. Only a stopping scheduler releases its Lease.',
   },
   nextServer: {
     taken: 'Kubelets and proxies leave an API server after one failed request, or 3 s after it has lost the store.',
@@ -90,7 +90,7 @@ export const shortcutTable = {
     real: 'The client gets the refusal.',
   },
   gentleTermination: {
-    taken: 'A deleted pod leaves its Services before it gets SIGTERM, which ends a `worker` without a handler.',
+    taken: 'A deleted pod leaves its Services before it gets SIGTERM. A `worker` pod without a SIGTERM handler then exits.',
     real: 'It gets SIGTERM at once, and new connections for up to 1 s. As PID 1, a `worker` ignores it without a handler.',
   },
 } as const satisfies Record<string, { readonly taken: string; readonly real: string }>;
