@@ -5,8 +5,8 @@ import type { Scenario } from './scenarios.ts';
 const written: Readonly<Record<string, readonly string[]>> = {
   'the leader of the store restarts gracefully': ['gap in writes, ms'],
   'the active controllers and scheduler restart gracefully': ['until the scheduler acts, ms'],
-  'a client at the leader, which is cut off': ['a read'],
-  'a client at the leader, whose replica is killed': ['a read'],
+  'a client calls the leader, which is isolated': ['a read'],
+  'a client calls the leader, whose replica is killed': ['a read'],
   'two of three replicas are killed': ['a read'],
   'the master of a follower restarts gracefully': ['gap in writes, ms'],
   'the master of the leader restarts gracefully': ['gap in writes, ms'],

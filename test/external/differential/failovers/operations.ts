@@ -27,7 +27,7 @@ export const operations: readonly Scenario[] = [
   removal('a follower is removed', 2),
   removal('the leader is removed', 1),
   {
-    name: 'the replica of the client restarts gracefully',
+    name: 'the replica that serves the client restarts gracefully',
     layout: three,
     rounds,
     prepare: (plane) => arrange(plane, 3),

@@ -46,7 +46,7 @@ export const scenarios: readonly Scenario[] = [
   leaderFault('the leader of the store restarts gracefully', (plane, leader) =>
     plane.inject({ type: 'restart', target: `${leader}/store` }),
   ),
-  leaderFault('the disk of the leader takes 3 s more', (plane, leader) =>
+  leaderFault('each disk write of the leader takes 3 s longer', (plane, leader) =>
     plane.inject({ type: 'slowDisk', target: leader, byMs: 3_000 }),
   ),
   { name: 'the disk of the leader takes 100 ms more', layout, rounds: 3, run: slowWrites },
@@ -54,8 +54,8 @@ export const scenarios: readonly Scenario[] = [
   roleFault('the active controllers and scheduler are paused', 'pause'),
   roleFault('the active controllers and scheduler restart gracefully', 'restart'),
   { name: 'the API server of the active controllers is killed', layout, rounds: 5, run: lostApiServer },
-  lostStore('a client at the leader, which is cut off', cutOff),
-  lostStore('a client at the leader, whose replica is killed', (plane, leader) =>
+  lostStore('a client calls the leader, which is isolated', cutOff),
+  lostStore('a client calls the leader, whose replica is killed', (plane, leader) =>
     plane.inject({ type: 'kill', target: `${leader}/store` }),
   ),
   { name: 'a write right after the majority is lost', layout, rounds: 3, run: writeAtOnce },
