@@ -1,10 +1,10 @@
-/** The recorded results of the benchmark `user-bugs`, from which the manual has its table. */
+/** The results of the benchmark `user-bugs` that are the same on every machine. The manual has its table from them. */
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { Deadline, realTime } from '../src/waiting/deadline.ts';
 import { waitUntil } from '../src/waiting/wait-until.ts';
 
 export const recordPath = 'benchmarks/user-bugs.tsv';
-const header = 'program\tseed\truns\tresult\tCPU seconds';
+const header = 'program\tseed\truns\tresult';
 const lockMs = 10_000;
 
 export interface SearchResult {
@@ -14,15 +14,13 @@ export interface SearchResult {
   readonly runs: number;
   /** False too if the search has ended with another failure than the planted one. */
   readonly isFound: boolean;
-  /** The CPU time of these runs, without the shrinking. */
-  readonly cpuSeconds: number;
 }
 
 export function readRecord(path = recordPath): SearchResult[] {
   const [, ...lines] = readFileSync(path, 'utf8').trim().split(/\r?\n/);
   return lines.map((line) => {
-    const [program = '', seed, runs, result, cpu] = line.split('\t');
-    return { program, seed: Number(seed), runs: Number(runs), isFound: result === 'found', cpuSeconds: Number(cpu) };
+    const [program = '', seed, runs, result] = line.split('\t');
+    return { program, seed: Number(seed), runs: Number(runs), isFound: result === 'found' };
   });
 }
 
@@ -34,7 +32,7 @@ export async function record(result: SearchResult, path = recordPath): Promise<v
   try {
     const lines = [...readRecord(path).filter((row) => !isSameSearch(row, result)), result]
       .toSorted((one, other) => one.program.localeCompare(other.program, 'en') || one.seed - other.seed)
-      .map((row) => [row.program, row.seed, row.runs, row.isFound ? 'found' : 'missed', row.cpuSeconds.toFixed(1)]);
+      .map((row) => [row.program, row.seed, row.runs, row.isFound ? 'found' : 'missed']);
     writeFileSync(`${lock}/draft`, `${[header, ...lines.map((cells) => cells.join('\t'))].join('\n')}\n`);
     renameSync(`${lock}/draft`, path);
   } finally {
@@ -42,7 +40,7 @@ export async function record(result: SearchResult, path = recordPath): Promise<v
   }
 }
 
-/** Returns a text that lists the searches whose runs differ from the record, or null. CPU time is not compared. */
+/** Returns a text that lists the searches whose runs differ from the record, or null. */
 export function differenceText(results: readonly SearchResult[], recorded: readonly SearchResult[]): string | null {
   const differing = results.flatMap((result) => {
     const { program, seed } = result;

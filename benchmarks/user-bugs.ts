@@ -37,6 +37,8 @@ const aims: Readonly<Record<string, Aim>> = {
 };
 
 interface Finding extends SearchResult {
+  /** The CPU time of the runs, without the shrinking. */
+  readonly cpuSeconds: number;
   readonly showsCause: boolean;
 }
 

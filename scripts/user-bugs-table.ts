@@ -14,18 +14,17 @@ export function userBugRows(record: readonly SearchResult[]): readonly (readonly
     ([program, searches]) => [
       program,
       searches.map(({ runs, isFound }) => (isFound ? runs : `**>${runs}**`)).join(', '),
-      (searches.reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0) / searches.length).toFixed(0),
     ],
   );
   const length = Math.ceil(programs.length / columns.length);
   return Array.from({ length }, (_, row) =>
-    columns.flatMap((column) => programs[column * length + row] ?? ['', '', '']),
+    columns.flatMap((column) => programs[column * length + row] ?? ['', '']),
   );
 }
 
 /** Returns the path and the text of the page, with its table up to date. */
 export function performancePage(): [string, string] {
-  const titles = columns.flatMap(() => ['program', 'runs', 'CPU s']);
+  const titles = columns.flatMap(() => ['program', 'runs']);
   return [path, withTable(repositoryText(path), titles, userBugRows(readRecord()))];
 }
 
