@@ -38,10 +38,10 @@ const preparations: readonly (readonly [RegExp, string])[] = [
   [
     /replay\(|shrink\(/,
     `const delay = { delay: 'every master', by: ['1ms', '20ms'], for: '2s' };
-    const plan = { steps: [delay, { at: '1s', kill: 'leader', for: '500ms' }] };
-    const failing = { module: 'seats.mjs', faults: plan, failureFile: 'failure.json' };
-    let seed = 1;
-    while ((await stress({ ...failing, simulated: { seed } })).ok) seed += 1;`,
+    const lostReply = { when: 'any client sends put seat/*', drop: 'that member', chance: 1, for: '1s' };
+    const plan = { steps: [delay, lostReply] };
+    const seed = 1;
+    await stress({ module: 'seats.mjs', faults: plan, failureFile: 'failure.json', simulated: { seed } });`,
   ],
 ];
 
