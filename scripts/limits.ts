@@ -51,7 +51,11 @@ const limits = [
   ['requests in progress per API connection', count(sockets.activeRequestsMax), 'further ones wait'],
   ['unread replies per API connection', size(actors.unreadBytesPerConnectionMax), 'further large replies wait'],
   ['unread replies per API and master', size(actors.unreadBytesMax), 'further large replies wait'],
-  ['time that a client may leave a large reply unread', seconds(actors.stalledReplyMs), 'the reply is aborted if other clients are waiting'],
+  [
+    'time that a client may leave a large reply unread',
+    seconds(actors.stalledReplyMs),
+    'the reply is aborted if other clients are waiting',
+  ],
   ['log entries that an actor writes without yielding', count(actors.logEntriesPerStepMax), 'further ones are dropped'],
   ['request body size', size(api.bodyBytesMax), 'status 413'],
   ['operations per JSON patch', count(api.jsonPatchOperationsMax), 'status 413'],

@@ -17,9 +17,7 @@ export function userBugRows(record: readonly SearchResult[]): readonly (readonly
     ],
   );
   const length = Math.ceil(programs.length / columns.length);
-  return Array.from({ length }, (_, row) =>
-    columns.flatMap((column) => programs[column * length + row] ?? ['', '']),
-  );
+  return Array.from({ length }, (_, row) => columns.flatMap((column) => programs[column * length + row] ?? ['', '']));
 }
 
 /** Returns the path and the text of the page, with its table up to date. */

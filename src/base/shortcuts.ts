@@ -90,7 +90,8 @@ export const shortcutTable = {
     real: 'The client gets the refusal.',
   },
   gentleTermination: {
-    taken: 'A deleted pod leaves its Services before it gets SIGTERM. A `worker` pod without a SIGTERM handler then exits.',
+    taken:
+      'A deleted pod leaves its Services before it gets SIGTERM. A `worker` pod without a SIGTERM handler then exits.',
     real: 'It gets SIGTERM at once, and new connections for up to 1 s. As PID 1, a `worker` ignores it without a handler.',
   },
 } as const satisfies Record<string, { readonly taken: string; readonly real: string }>;

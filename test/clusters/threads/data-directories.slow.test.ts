@@ -18,7 +18,7 @@ interface Identity {
   readonly adminToken: string;
 }
 
-const directories = ['one', 'three', 'quota', 'nodes', 'shop', 'learner', 'ranges'] as const;
+const directories = ['one', 'three', 'quota', 'nodes', 'shop', 'learner', 'ranges', 'reserve'] as const;
 const nodesOf = {
   one: [],
   three: ['node-0'],
@@ -27,6 +27,7 @@ const nodesOf = {
   shop: ['node-0'],
   learner: ['node-0'],
   ranges: ['node-0'],
+  reserve: ['node-0'],
 };
 
 test.for(directories)('a cluster resumes from data directory %s of an earlier version', async (name) => {

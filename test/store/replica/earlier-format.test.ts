@@ -90,7 +90,7 @@ function contentsIn(start: ReplicaStart, id: ReplicaId, clusterId: string): obje
   return { revision: reply.revision, leases: leases.size, hashes, keys: Object.fromEntries(entries) };
 }
 
-test.for(['one', 'three', 'quota', 'nodes', 'shop', 'learner', 'ranges', 'overfull'] as const)(
+test.for(['one', 'three', 'quota', 'nodes', 'shop', 'learner', 'ranges', 'overfull', 'reserve'] as const)(
   'the logs of directory %s decode as in the version that wrote them',
   async (name) => {
     const folder = await unpack(name);
