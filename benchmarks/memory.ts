@@ -54,16 +54,16 @@ function run(program: string, args: readonly number[] = []): string {
   return execFileSync(process.execPath, [file, ...args.map(String)], { encoding: 'utf8' });
 }
 
-function rssMb(masters: number, nodes: number, objects = 0): number {
+function rssMib(masters: number, nodes: number, objects = 0): number {
   return Number(run(program, [masters, nodes, objects])) / 1024 / 1024;
 }
 
 function podsComeAndGone(): Figure[] {
   const [idle = 0, full = 0, later = 0] = JSON.parse(run(comingAndGoing)) as readonly number[];
   return [
-    { name: '1 master and 10 nodes, idle', value: idle, unit: 'MB' },
-    { name: 'the same with 1,000 pods', value: full, unit: 'MB' },
-    { name: 'two and a half minutes after they were deleted', value: later, unit: 'MB' },
+    { name: '1 master and 10 nodes, idle', value: idle, unit: 'MiB' },
+    { name: 'the same with 1,000 pods', value: full, unit: 'MiB' },
+    { name: 'two and a half minutes after they were deleted', value: later, unit: 'MiB' },
   ];
 }
 
@@ -75,8 +75,8 @@ export async function benchDemoMemory(rounds = 3): Promise<Figure[]> {
     setInterval(() => (most = Math.max(most, process.memoryUsage.rss())), 20).unref();
     process.on('exit', () => console.log(most / 1024));`;
   const demo = `process.argv.splice(2, 0, 'demo', '--once'); await import('./command.js');`;
-  const peakMb = (): number => Number(run(`${atExit} ${demo}`).trim().split('\n').at(-1)) / 1024;
-  return [{ name: 'the demo, at most', value: median(Array.from({ length: rounds }, peakMb)), unit: 'MB' }];
+  const peakMib = (): number => Number(run(`${atExit} ${demo}`).trim().split('\n').at(-1)) / 1024;
+  return [{ name: 'the demo, at most', value: median(Array.from({ length: rounds }, peakMib)), unit: 'MiB' }];
 }
 
 /** Measures the least and the most live memory in each of four simulated hours under load; see steady-load.mjs. */
@@ -99,21 +99,21 @@ export async function benchMemoryPlateau(hours = 4): Promise<Figure[]> {
 
 export async function benchMemory(rounds = 3): Promise<Figure[]> {
   const measure = (masters: number, nodes: number, objects = 0): number =>
-    median(Array.from({ length: rounds }, () => rssMb(masters, nodes, objects)));
+    median(Array.from({ length: rounds }, () => rssMib(masters, nodes, objects)));
   const small = measure(1, 1);
   const three = measure(3, 1);
   const more = measure(3, 4);
   const objects = 5_000;
   const full = measure(3, 1, objects);
   return [
-    { name: 'process with 1 master and 1 node, idle', value: small, unit: 'MB' },
-    { name: 'process with 3 masters and 4 nodes, idle', value: more, unit: 'MB' },
-    { name: 'an idle master', value: (three - small) / 2, unit: 'MB' },
-    { name: 'an idle node', value: (more - three) / 3, unit: 'MB', note: 'one thread' },
+    { name: 'process with 1 master and 1 node, idle', value: small, unit: 'MiB' },
+    { name: 'process with 3 masters and 4 nodes, idle', value: more, unit: 'MiB' },
+    { name: 'an idle master', value: (three - small) / 2, unit: 'MiB' },
+    { name: 'an idle node', value: (more - three) / 3, unit: 'MiB', note: 'one thread' },
     {
       name: 'one ConfigMap of 1.2 KB in 3 masters',
       value: ((full - three) * 1024) / objects,
-      unit: 'KB',
+      unit: 'KiB',
       note: 'log, keyspace and cache of each, with garbage',
     },
     ...podsComeAndGone(),

@@ -14,7 +14,7 @@ import { type Figure, median } from './statistics.ts';
 interface Start {
   readonly startMs: number;
   readonly processorMs: number;
-  readonly residentMb: number;
+  readonly residentMib: number;
   readonly stopMs: number;
 }
 
@@ -28,9 +28,9 @@ for (let round = 0; round < 2; round += 1) {
   const cluster = await Cluster.start(options);
   const readyMs = performance.now();
   const { user, system } = process.cpuUsage(before);
-  const residentMb = process.memoryUsage.rss() / 1024 / 1024;
+  const residentMib = process.memoryUsage.rss() / 1024 / 1024;
   await cluster.stop();
-  starts.push({ startMs: readyMs - startedMs, processorMs: (user + system) / 1000, residentMb, stopMs: performance.now() - readyMs });
+  starts.push({ startMs: readyMs - startedMs, processorMs: (user + system) / 1000, residentMib, stopMs: performance.now() - readyMs });
 }
 process.stdout.write(JSON.stringify(starts));
 `;
@@ -79,7 +79,7 @@ export async function benchWithoutKubernetes(rounds = 5): Promise<Figure[]> {
     const medianOf = (field: keyof Start): number => median(runs.map((starts) => starts[index]?.[field] ?? Number.NaN));
     return [
       { name: `${name}, CPU time until ready`, value: medianOf('processorMs'), unit: 'ms' },
-      { name: `${name}, memory`, value: medianOf('residentMb'), unit: 'MB' },
+      { name: `${name}, memory`, value: medianOf('residentMib'), unit: 'MiB' },
     ];
   });
 }
