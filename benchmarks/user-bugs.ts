@@ -53,12 +53,11 @@ interface ProgramResult {
 interface UserBug {
   readonly buggy: string;
   readonly fixed: string;
-  /** A fault plan that shows the bug with this `seed`. */
+  /** A fault plan that shows the bug with any seed. */
   readonly faults: FaultPlan;
-  readonly seed: number;
-  /** The length of that run, if the test has none. */
+  /** The length of a run with that plan, in place of the test's own. */
   readonly seconds?: number | undefined;
-  /** False if the seed alone shows the bug. */
+  /** False if some seeds show the bug without a fault. */
   readonly needsFaults?: boolean | undefined;
   /** Tells the violation that the planted bug causes from others. */
   readonly symptom: RegExp;

@@ -46,10 +46,10 @@ export function archive(hasBug) {
 
 export default archive(true);
 
-export const seed = 1;
+// The first holder is paused during its upload, and the next one, which takes over at the expiry, during the recovery.
 export const faults = {
   steps: [
-    { at: '500ms', pause: 'random client', for: '1500ms' },
+    { when: 'any client sends put journal/upload', pause: 'that member', for: '1500ms' },
     { when: 'leaseExpired', at: '150ms', pause: 'every client', for: '2s' },
   ],
 };

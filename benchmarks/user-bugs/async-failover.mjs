@@ -40,10 +40,8 @@ export function asyncFailover(hasBug) {
 
 export default asyncFailover(true);
 
-export const seed = 1;
 export const seconds = 20;
-export const faults = {
-  steps: [{ at: '2s', partition: ['pod/db-0', ['pod/db-1', 'pod/db-2', 'pod/sentinel-0']], for: '12s' }],
-};
+// Only the primary replicates.
+export const faults = { steps: [{ when: 'any pod sends POST /replicate', isolate: 'that member', for: '12s' }] };
 export const symptom = /has lost \d+ acknowledged writes/;
 export const cause = [/POST \/add/, /POST \/fence/];

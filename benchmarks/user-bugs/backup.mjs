@@ -41,8 +41,13 @@ export function backup(hasBug) {
 
 export default backup(true);
 
-export const seed = 2;
-export const faults = { steps: [{ at: '400ms', every: '1500ms', times: 3, pause: 'random client', for: '1100ms' }] };
+// Each holder works for 850 ms, so the late release arrives early in the work of the next one.
+export const faults = {
+  steps: [
+    { when: 'any client sends update leases/backup', times: 6, at: '50ms', pause: 'that member', for: '800ms' },
+    { when: 'any client sends patch leases/backup', delay: 'that request', by: '550ms' },
+  ],
+};
 export const symptom = /both hold/;
 export const cause = [
   /(client-\d) and (client-\d) both hold[^]*\2 +>.*@take[^]*(?!\2)client-\d +>.*@release[^]*\1 +>.*@take/,

@@ -153,11 +153,16 @@ export function ballots(hasBug) {
 
 export default ballots(true);
 
-export const seed = 7;
+// After 100 ms, all have started and none has timed out. The timeouts of n0 and n1 expire while they are paused, so
+// each stands for term 1 as it resumes, and n2 restarts in between. No entry of n0 reaches n2, whose log stays empty.
 export const faults = {
   steps: [
     { partition: ['actor n0', 'actor n1'], for: '2s' },
-    ...[350, 450, 550, 650].map((atMs) => ({ at: `${atMs}ms`, kill: 'actor n2', for: '10ms' })),
+    { at: '100ms', kill: 'actor n2', for: '700ms' },
+    { at: '100ms', pause: 'actor n0', for: '800ms' },
+    { at: '100ms', pause: 'actor n1', for: '1s' },
+    { when: 'actor n2 sends tell voted', partition: ['actor n0', 'actor n2'], oneWay: true, for: '1s' },
+    { when: 'actor n2 sends tell voted', at: '50ms', kill: 'actor n2', for: '10ms' },
   ],
 };
 export const symptom = /has two leaders|has committed/;

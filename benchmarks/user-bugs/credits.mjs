@@ -41,11 +41,18 @@ export function credits(hasBug) {
 
 export default credits(true);
 
-export const seed = 1;
+// The other client appends while the reply is missing. The step repeats, because an update can meet a conflict.
 export const faults = {
   steps: [
-    { slowDisk: 'every master', by: '80ms', for: '4s' },
-    { at: '500ms', every: '200ms', times: 15, kill: 'random master/apiserver', for: '50ms' },
+    {
+      when: 'any client sends update configmaps/credits',
+      skip: 2,
+      times: 3,
+      overlap: false,
+      drop: 'that member',
+      chance: 1,
+      for: '600ms',
+    },
   ],
 };
 export const symptom = /each order is charged once/;

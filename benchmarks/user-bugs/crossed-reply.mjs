@@ -21,7 +21,6 @@ export const crossedReply = (hasBug) => ({
 
 export default crossedReply(true);
 
-export const seed = 1;
 export const seconds = 10;
 export const faults = { steps: [{ at: '2s', pause: 'every pod with app=cache', for: '3s' }] };
 export const symptom = /got the profile of/;

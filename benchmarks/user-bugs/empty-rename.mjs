@@ -20,7 +20,6 @@ export const emptyRename = (hasBug) => ({
 
 export default emptyRename(true);
 
-export const seed = 1;
 export const seconds = 15;
 export const faults = { steps: [{ at: '4s', kill: 'every node', for: '3s' }] };
 export const symptom = /cannot load the spooled file|the spool has not come back/;

@@ -29,7 +29,6 @@ export const compactionTest = (hasBug) => ({
 
 export default compactionTest(true);
 
-export const seed = 1;
 export const seconds = 20;
 export const faults = {
   steps: [

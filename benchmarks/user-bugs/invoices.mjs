@@ -51,11 +51,12 @@ export function invoices(hasBug) {
 
 export default invoices(true);
 
-export const seed = 1;
+export const seconds = 12;
+const writeOf = (name) => `actor ${name} sends put invoice/*`;
 export const faults = {
   steps: [
-    { at: '1s', isolate: 'actor issuer-0', for: '3s' },
-    { at: '4500ms', isolate: 'actor issuer-1', for: '3s' },
+    { when: writeOf('issuer-0'), isolate: 'that member', until: writeOf('issuer-1'), for: '10s' },
+    { when: writeOf('issuer-1'), skip: 4, isolate: 'that member', until: writeOf('issuer-0'), for: '10s' },
   ],
 };
 export const symptom = /invoice numbers are unique/;

@@ -23,7 +23,6 @@ export const lapsedRegistration = (hasBug) => ({
 
 export default lapsedRegistration(true);
 
-export const seed = 1;
 export const seconds = 45;
 export const faults = { steps: [{ at: '2s', partition: ['pod/backend-0', 'pod/registry-0'], for: '40s' }] };
 export const symptom = /runs but is not registered/;

@@ -25,7 +25,6 @@ export const leaseFence = (hasBug) => ({
 
 export default leaseFence(true);
 
-export const seed = 1;
 export const seconds = 36;
 export const faults = {
   steps: [{ when: 'any pod sends POST /read', skip: 2, at: '20ms', pause: 'that member', for: '17s' }],

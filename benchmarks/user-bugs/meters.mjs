@@ -55,7 +55,6 @@ export function meters(hasBug) {
 
 export default meters(true);
 
-export const seed = 1;
 export const faults = { steps: [{ at: '1s', kill: 'actor meter', for: '300ms' }] };
 export const symptom = /is lost/;
 export const cause = [/(reading-\d+) is lost[^]*@report[^]*meter +(killed|crashed|restarted)[^]*\1\b.*@report/];

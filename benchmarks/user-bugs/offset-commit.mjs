@@ -26,10 +26,18 @@ export const offsetCommit = (hasBug) => ({
 
 export default offsetCommit(true);
 
-export const seed = 1;
 export const seconds = 8;
+// The pause fills the batches. Of a batch of ten, five mails fail, and the consumer dies before it retries them. That
+// loses none only if they are the last five, which is so in one of 252 batches, and so the next batch gets the same.
+const when = 'any pod sends POST /send';
 export const faults = {
-  steps: [{ when: 'any pod sends POST /commit', skip: 4, times: 3, at: '2ms', kill: 'every pod with app=consumer' }],
+  steps: [
+    { pause: 'every pod with app=consumer', for: '4s' },
+    ...[0, 10].flatMap((skip) => [
+      { when, skip, times: 5, drop: 'that request' },
+      { when, skip, at: '500ms', kill: 'that member', for: '100ms' },
+    ]),
+  ],
 };
 export const symptom = /was published and never sent/;
 export const cause = [/POST \/commit/];

@@ -23,8 +23,13 @@ export const orphanJob = (hasBug) => ({
 
 export default orphanJob(true);
 
-export const seed = 1;
 export const seconds = 10;
-export const faults = { steps: [{ when: 'any pod sends POST /lock', skip: 2, kill: 'that member', for: '1s' }] };
+const when = 'any pod sends POST /start';
+export const faults = {
+  steps: [
+    { when, drop: 'that request' },
+    { when, kill: 'that member', for: '1s' },
+  ],
+};
 export const symptom = /is still locked/;
 export const cause = [/POST \/lock/];

@@ -105,12 +105,20 @@ export function paxos(hasBug) {
 
 export default paxos(true);
 
-export const seed = 1;
+// The second proposal has the higher ballot. Its delay lets it prepare, and later resume, after the first. The fourth
+// `prepare` is its first one.
 export const faults = {
   steps: [
-    { when: 'actor proposer-0 sends ask prepare', pause: 'actor proposer-0', for: '500ms' },
-    { when: 'actor proposer-1 sends ask prepare', pause: 'actor proposer-1', for: '500ms' },
-    { at: '400ms', kill: acceptors.map((name) => `actor ${name}`), for: '20ms' },
+    { when: 'any client sends ask propose', skip: 1, delay: 'that request', by: '100ms' },
+    { when: 'actor proposer-0 sends ask prepare', pause: 'that member', for: '800ms' },
+    { when: 'actor proposer-1 sends ask prepare', pause: 'that member', for: '800ms' },
+    {
+      when: 'any actor sends ask prepare',
+      skip: 3,
+      at: '100ms',
+      kill: acceptors.map((name) => `actor ${name}`),
+      for: '20ms',
+    },
   ],
 };
 export const symptom = /has two values/;

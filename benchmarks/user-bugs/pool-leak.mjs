@@ -10,7 +10,6 @@ export const poolLeak = (hasBug) => ({
 
 export default poolLeak(true);
 
-export const seed = 1;
 export const seconds = 45;
 export const faults = { steps: [{ at: '2s', pause: 'pod/db-0', for: '18s' }] };
 export const symptom = /the API does not recover/;

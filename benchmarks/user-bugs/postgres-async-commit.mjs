@@ -5,7 +5,6 @@ import { serviceTest } from './postgres/service-test.mjs';
 
 export default serviceTest('async-commit', true);
 
-export const seed = 1;
 export const faults = { steps: [{ when: 'any pod sends SQL COMMIT', skip: 4, times: 4, at: '4ms', kill: 'pod/db-0' }] };
 export const symptom = /lost id-/;
 export const cause = [/lost (id-\d+)[^]*COMMIT.*"\1"[^]*db-0 +exits/];

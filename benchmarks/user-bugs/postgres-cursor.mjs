@@ -25,10 +25,8 @@ export const cursorTest = (hasBug) => ({
 
 export default cursorTest(true);
 
-export const seed = 1;
 export const seconds = 20;
-export const faults = {
-  steps: [{ when: 'any pod sends SQL INSERT INTO outbox', skip: 3, pause: 'that member', for: '3s' }],
-};
+// The first COMMIT is that of an order, because the relay has nothing to ship before it.
+export const faults = { steps: [{ when: 'any pod sends SQL COMMIT', delay: 'that request', by: '3s' }] };
 export const symptom = /was never shipped/;
 export const cause = [/WHERE id > \$1.*cannot see the uncommitted write/, /UPDATE checkpoint/];

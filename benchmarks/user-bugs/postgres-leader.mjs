@@ -5,7 +5,6 @@ import { serviceTest } from './postgres/service-test.mjs';
 
 export default serviceTest('leader', true);
 
-export const seed = 1;
 export const faults = {
   steps: [{ when: 'any pod sends SQL INSERT INTO reports', skip: 4, delay: 'that request', by: '3s' }],
 };

@@ -5,7 +5,6 @@ import { serviceTest } from './postgres/service-test.mjs';
 
 export default serviceTest('listen', true);
 
-export const seed = 1;
 export const faults = { steps: [{ at: '2s', kill: 'pod/db-0' }] };
 export const symptom = /cached \d+ stored/;
 export const cause = [/db-0 +exits|resets the connection|times out|no reply/];

@@ -5,7 +5,6 @@ import { serviceTest } from './postgres/service-test.mjs';
 
 export default serviceTest('lost-commit', true);
 
-export const seed = 1;
-export const faults = { steps: [{ when: 'any pod sends SQL COMMIT', skip: 4, pause: 'that member', for: '2s' }] };
+export const faults = { steps: [{ when: 'any pod sends SQL COMMIT', skip: 4, delay: 'that request', by: '2s' }] };
 export const symptom = /paid_twice/;
 export const cause = [/paid_twice (id-\d+)[^]*COMMIT.*"\1"[^]*COMMIT.*"\1"/];

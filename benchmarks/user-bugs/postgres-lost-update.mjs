@@ -5,7 +5,6 @@ import { serviceTest } from './postgres/service-test.mjs';
 
 export default serviceTest('lost-update', true);
 
-export const seed = 1;
 export const faults = {
   steps: [
     { when: 'any pod sends SQL BEGIN', skip: 4, delay: 'that request', by: '1400ms' },

@@ -26,10 +26,10 @@ export const migrateTest = (hasBug) => ({
 
 export default migrateTest(true);
 
-export const seed = 1;
 export const seconds = 20;
-// The race is in `setup`, before any fault can begin. The plan only restarts the replicas together.
 export const needsFaults = false;
-export const faults = { steps: [{ at: '1s', kill: 'every pod with app=catalog', for: '1s' }] };
+// The race is in `setup`, so the plan must begin before it. The second replica reads the version while the update of
+// the first is on its way.
+export const faults = { steps: [{ when: 'any pod sends SQL UPDATE prices', delay: 'that request', by: '4s' }] };
 export const symptom = /cents instead of 1200|was applied twice/;
 export const cause = [/(?:\[\{"current":"1"\}\][^]*){2}/, /(?:SQL UPDATE prices[^]*){2}/];

@@ -5,7 +5,6 @@ import { serviceTest } from './postgres/service-test.mjs';
 
 export default serviceTest('outbox', true);
 
-export const seed = 1;
 export const faults = { steps: [{ when: 'any pod sends SQL COMMIT', skip: 4, delay: 'that request', by: '3s' }] };
 export const symptom = /never_sent/;
 export const cause = [/never_sent (id-\d+)[^]*INSERT INTO outbox.*"\1"[^]*COMMIT.*"\1"/];

@@ -5,7 +5,6 @@ import { serviceTest } from './postgres/service-test.mjs';
 
 export default serviceTest('pool-leak', true);
 
-export const seed = 1;
 export const faults = { steps: [{ when: 'any pod sends SQL INSERT INTO visits', skip: 4, drop: 'that request' }] };
 export const symptom = /leaked_connections/;
 export const cause = [/INSERT INTO visits.*(no reply|lost|held|late)/];

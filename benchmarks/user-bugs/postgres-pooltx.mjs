@@ -32,14 +32,17 @@ export const pooltxTest = (hasBug) => ({
 
 export default pooltxTest(true);
 
-export const seed = 1;
-export const seconds = 20;
-// Two bans also meet at one replica without a fault.
+export const seconds = 8;
+// Two bans can also meet at one replica without a fault.
 export const needsFaults = false;
+// The database restarts, and so rolls the update back, while the replica is paused. The replica then reads the reply,
+// discards the closed connection, and sends the rest of the ban over another one.
+const when = 'any pod sends SQL UPDATE accounts';
 export const faults = {
   steps: [
-    { delay: 'pod/db-0', by: ['20ms', '100ms'], for: '15s' },
-    { when: 'any pod sends SQL INSERT INTO actions', skip: 10, times: 10, drop: 'that request' },
+    { when, delay: 'that request', by: '50ms' },
+    { when, pause: 'that member', for: '4800ms' },
+    { when, at: '200ms', kill: 'pod/db-0' },
   ],
 };
 export const symptom = /is banned without a record|has a record and is not banned|was acknowledged and is lost/;

@@ -29,7 +29,6 @@ export const relistenTest = (hasBug) => ({
 
 export default relistenTest(true);
 
-export const seed = 1;
 export const seconds = 20;
 export const faults = { steps: [{ at: '2s', kill: 'pod/db-0', for: '1s' }] };
 export const symptom = /settings-\d has \S+ for flag-\d instead of/;

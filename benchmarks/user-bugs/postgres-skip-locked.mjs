@@ -5,7 +5,6 @@ import { serviceTest } from './postgres/service-test.mjs';
 
 export default serviceTest('skip-locked', true);
 
-export const seed = 1;
 export const faults = {
   steps: [{ when: 'any pod sends SQL DELETE FROM jobs', skip: 4, delay: 'that request', by: '1400ms' }],
 };

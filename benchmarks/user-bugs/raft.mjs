@@ -124,9 +124,20 @@ export function raft(hasBug) {
 
 export default raft(true);
 
-export const seed = 2;
+export const seconds = 12;
+const others = ['actor n1', 'actor n2'];
 export const faults = {
-  steps: names.map((name, index) => ({ at: 500 + 900 * index, partition: [`actor ${name}`, 'every actor'], for: 900 })),
+  steps: [
+    // The timeout of n0 expires first, so it leads.
+    { at: '100ms', kill: others, for: '400ms' },
+    { at: '100ms', pause: 'actor n0', for: '500ms' },
+    // It collects entries alone for seven seconds, and the others commit theirs in the last two.
+    { at: '900ms', partition: ['actor n0', others], for: '7s' },
+    { at: '900ms', kill: others, for: '5s' },
+    // Only n0 can win an election against n1, whose log is shorter.
+    { at: '7800ms', kill: 'actor n1', for: '200ms' },
+    { at: '7800ms', kill: 'actor n2', for: '4s' },
+  ],
 };
 export const symptom = /has committed .* in place of/;
 export const cause = [/partition begins[^]*@request[^]*@vote/];

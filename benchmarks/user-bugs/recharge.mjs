@@ -15,8 +15,7 @@ export const recharge = (hasBug) => ({
 
 export default recharge(true);
 
-export const seed = 1;
 export const seconds = 8;
-export const faults = { steps: [{ when: 'any pod sends POST /charge', kill: 'pod/balances-0', for: '1s' }] };
+export const faults = { steps: [{ when: 'any pod sends POST /credit', drop: 'that request' }] };
 export const symptom = /the card was charged/;
 export const cause = [/POST \/charge/, /kill|delay|drop|reset|isolate|pause|partition/];

@@ -5,7 +5,6 @@ import { serviceTest } from './redis/service-test.mjs';
 
 export default serviceTest('failover', true);
 
-export const seed = 1;
 export const faults = {
   steps: [{ at: '1s', partition: ['pod/db-0', ['pod/standby-0', 'every pod with app=sentinel']], for: '5s' }],
 };

@@ -5,9 +5,12 @@ import { serviceTest } from './redis/service-test.mjs';
 
 export default serviceTest('job', true);
 
-export const seed = 1;
+const when = 'any pod sends Redis HSETNX payouts';
 export const faults = {
-  steps: [{ when: 'any pod sends Redis HSETNX payouts', skip: 3, kill: 'that member', for: '100ms' }],
+  steps: [
+    { when, skip: 3, delay: 'that request', by: '100ms' },
+    { when, skip: 3, kill: 'that member', for: '100ms' },
+  ],
 };
 export const symptom = /paid_twice id-/;
 export const cause = [/paid_twice (id-\d+)(?:[^]*HSETNX payouts .*\1\b){2}/];

@@ -5,7 +5,6 @@ import { serviceTest } from './redis/service-test.mjs';
 
 export default serviceTest('lock', true);
 
-export const seed = 1;
 export const faults = { steps: [{ when: 'any pod sends Redis GET cart', skip: 3, pause: 'that member', for: '1s' }] };
 export const symptom = /lost id-/;
 export const cause = [/pause|late|held/, /SET cart/];

@@ -44,7 +44,6 @@ export function revocations(hasBug) {
 
 export default revocations(true);
 
-export const seed = 1;
 export const faults = {
   steps: [
     { at: '1s', kill: 'actor gateway', for: '300ms' },

@@ -17,7 +17,6 @@ export const sagaCancel = (hasBug) => ({
 
 export default sagaCancel(true);
 
-export const seed = 1;
 export const seconds = 14;
 export const faults = { steps: [{ when: 'pod/orders-0 sends POST /reserve', delay: 'that request', by: '11s' }] };
 export const symptom = /holds stock/;

@@ -43,13 +43,8 @@ export function scanner(hasBug) {
 
 export default scanner(true);
 
-export const seed = 1;
 export const faults = {
-  seed: 2,
-  steps: [
-    { at: '700ms', pause: 'every master', for: '320ms' },
-    { at: '1s', pause: 'random client', for: '2500ms' },
-  ],
+  steps: [{ when: 'any client sends renew lease', skip: 2, pause: 'that member', for: '2500ms' }],
 };
 export const symptom = /scans although/;
 export const cause = [

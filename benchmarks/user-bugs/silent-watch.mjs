@@ -42,8 +42,13 @@ export const silentWatch = (hasBug) => ({
 
 export default silentWatch(true);
 
-export const seed = 1;
 export const seconds = 12;
-export const faults = { steps: [{ at: '2200ms', kill: 'every master', for: '3s' }] };
+// While the client is paused, the controller has no request open but its watch. Any other would time out.
+export const faults = {
+  steps: [
+    { at: '1s', pause: 'every client', for: '2s' },
+    { at: '2200ms', kill: 'every master', for: '3s' },
+  ],
+};
 export const symptom = /is not published/;
 export const cause = [/watch=true/, /has sent nothing since .* closed no connection/];

@@ -33,8 +33,7 @@ export const skewedWrite = (hasBug) => ({
 
 export default skewedWrite(true);
 
-export const seed = 1;
 export const seconds = 10;
-export const faults = { steps: [{ at: '2s', skewClock: 'node-1', by: '-5s', for: '6s' }] };
+export const faults = { steps: [{ at: '2s', skewClock: 'every node', by: '-5s', for: '6s' }] };
 export const symptom = /after the acknowledged update/;
 export const cause = [/POST \/update/, /POST \/put/];

@@ -35,10 +35,11 @@ export const staleFill = (hasBug) => ({
 
 export default staleFill(true);
 
-export const seed = 1;
-export const seconds = 8;
+export const seconds = 45;
+// The keys are random, so about every second late fill is stale and read before the next write. One client keeps
+// reading meanwhile.
 export const faults = {
-  steps: [{ when: 'any pod sends POST /fill', skip: 3, times: 5, delay: 'that request', by: '1500ms' }],
+  steps: [{ when: 'any pod sends POST /fill', times: 20, overlap: false, delay: 'that request', by: '2s' }],
 };
 export const symptom = /after version \d+ was acknowledged/;
 export const cause = [/POST \/fill .*late[^]*POST \/delete/];

@@ -46,7 +46,6 @@ export function tickets(hasBug) {
 
 export default tickets(true);
 
-export const seed = 1;
 export const seconds = 14;
 export const faults = {
   steps: [{ when: 'any actor sends put tickets/last', skip: 2, delay: 'that request', by: '7s' }],

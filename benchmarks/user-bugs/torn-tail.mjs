@@ -20,13 +20,16 @@ export const tornTail = (hasBug) => ({
 
 export default tornTail(true);
 
-export const seed = 7;
-export const seconds = 30;
+// A client whose request is open at the power failure waits for 30 s.
+export const seconds = 40;
+const when = 'any pod sends sync /data/log';
 export const faults = {
   steps: [
-    { when: 'any pod sends sync /data/log', skip: 5, times: 12, overlap: false, kill: 'every node', for: '100ms' },
-    { at: '18s', kill: 'pod/log-0' },
+    { when, skip: 5, delay: 'that request', by: '100ms' },
+    { when, skip: 5, kill: 'every node', for: '100ms' },
+    { when, skip: 15, kill: 'that member', for: '100ms' },
   ],
+  timeout: '40s',
 };
 export const symptom = /was acknowledged and is lost/;
 export const cause = [/loses .*\/data\/log/];

@@ -101,7 +101,6 @@ export const twophase = (hasBug) => ({
 
 export default twophase(true);
 
-export const seed = 1;
 const when = 'actor coordinator sends put decision/*';
 export const faults = {
   steps: [

@@ -95,12 +95,15 @@ export function votes(hasBug) {
 
 export default votes(true);
 
-export const seed = 1;
+// After 100 ms, all have started and none has timed out. The timeouts of n0 and n1 expire while they are paused, so
+// each stands for term 1 as it resumes, and n2 restarts in between.
 export const faults = {
   steps: [
-    { when: 'any actor sends tell vote', times: 20, delay: 'that request', by: '100ms' },
-    { when: 'any actor sends tell vote', times: 20, kill: 'that member', for: '5ms' },
-    { partition: ['actor n0', 'actor n1'], for: '3s' },
+    { partition: ['actor n0', 'actor n1'], for: '2s' },
+    { at: '100ms', kill: 'actor n2', for: '400ms' },
+    { at: '100ms', pause: 'actor n0', for: '500ms' },
+    { at: '100ms', pause: 'actor n1', for: '800ms' },
+    { when: 'actor n2 sends tell vote', at: '20ms', kill: 'actor n2', for: '10ms' },
   ],
 };
 export const symptom = /a term has one leader/;

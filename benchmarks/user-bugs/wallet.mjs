@@ -41,7 +41,6 @@ export function wallet(hasBug) {
 
 export default wallet(true);
 
-export const seed = 1;
 export const faults = { steps: [{ at: '1s', slowDisk: 'every master', by: '800ms', for: '1s' }] };
 export const symptom = /was declined but charged/;
 export const cause = [/(payment\/\d+) was declined[^]*\1 = paid.*@pay[^]*\1\b.*@verify[^]*\1 does not exist/];

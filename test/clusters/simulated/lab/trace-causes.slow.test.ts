@@ -16,9 +16,9 @@ afterAll(() => pool[Symbol.dispose]());
 
 /** Without `plan`, it uses that of the program. */
 async function expectCause(name: string, linesMax: number, plan?: object): Promise<void> {
-  const { buggy, faults, seconds, seed, cause } = await loadUserBug(name);
+  const { buggy, faults, seconds, cause } = await loadUserBug(name);
   const options = { faults: plan ?? faults, endsEarly: true, ...(seconds && { seconds }) };
-  const trial = { seed, subject: 'workloads', module: resolve(buggy), options, steps: [] } as const;
+  const trial = { seed: 1, subject: 'workloads', module: resolve(buggy), options, steps: [] } as const;
   const { verdict, log } = await pool.run({ trial, record: 'messages' });
   expect(verdict.outcome, verdict.text).toBe('violated');
   const { text, lines } = traceOf(log, violationsOf(verdict)[0]);
