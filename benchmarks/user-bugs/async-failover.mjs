@@ -42,6 +42,8 @@ export default asyncFailover(true);
 
 export const seconds = 20;
 // Only the primary replicates.
-export const faults = { steps: [{ when: 'any pod sends POST /replicate', isolate: 'that member', for: '12s' }] };
+export const faults = {
+  steps: [{ when: 'any pod sends POST /replicate', partition: ['that member', 'every pod'], for: '12s' }],
+};
 export const symptom = /has lost \d+ acknowledged writes/;
 export const cause = [/POST \/add/, /POST \/fence/];
