@@ -27,10 +27,16 @@ async function expectCause(name: string, linesMax: number, plan?: object): Promi
   expect(rules.flatMap((rule) => rule(log))).toEqual([]);
 }
 
-test.for(['archive', 'credits', 'meters', 'scanner', 'silent-watch', 'stale-fill', 'pool-leak', 'recharge'])(
+test.for(['archive', 'credits', 'meters', 'scanner', 'silent-watch', 'pool-leak', 'recharge'])(
   'the trace of %s shows the cause',
   (name) => expectCause(name, 60),
 );
+
+// The program's own plan has so many faults that they would fill the page.
+test('the trace of stale-fill shows the cause', () =>
+  expectCause('stale-fill', 60, {
+    steps: [{ when: 'any pod sends POST /fill', skip: 3, times: 5, delay: 'that request', by: '1500ms' }],
+  }));
 
 test.runIf(userBugNames().includes('redis-lock')).for([
   ['redis-lock', { when: 'any pod sends Redis GET cart', skip: 25, delay: 'that member', by: '600ms', for: '1s' }],
