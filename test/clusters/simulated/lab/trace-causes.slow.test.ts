@@ -16,9 +16,9 @@ afterAll(() => pool[Symbol.dispose]());
 
 /** Without `plan`, it uses that of the program. */
 async function expectCause(name: string, linesMax: number, plan?: object): Promise<void> {
-  const { buggy, faults, seconds, seed, cause } = await loadUserBug(name);
+  const { buggy, faults, seconds, cause } = await loadUserBug(name);
   const options = { faults: plan ?? faults, endsEarly: true, ...(seconds && { seconds }) };
-  const trial = { seed, subject: 'workloads', module: resolve(buggy), options, steps: [] } as const;
+  const trial = { seed: 1, subject: 'workloads', module: resolve(buggy), options, steps: [] } as const;
   const { verdict, log } = await pool.run({ trial, record: 'messages' });
   expect(verdict.outcome, verdict.text).toBe('violated');
   const { text, lines } = traceOf(log, violationsOf(verdict)[0]);
@@ -27,10 +27,16 @@ async function expectCause(name: string, linesMax: number, plan?: object): Promi
   expect(rules.flatMap((rule) => rule(log))).toEqual([]);
 }
 
-test.for(['archive', 'credits', 'meters', 'scanner', 'silent-watch', 'stale-fill', 'pool-leak', 'recharge'])(
+test.for(['archive', 'credits', 'meters', 'scanner', 'silent-watch', 'pool-leak', 'recharge'])(
   'the trace of %s shows the cause',
   (name) => expectCause(name, 60),
 );
+
+// The program's own plan has so many faults that they would fill the page.
+test('the trace of stale-fill shows the cause', () =>
+  expectCause('stale-fill', 60, {
+    steps: [{ when: 'any pod sends POST /fill', skip: 3, times: 5, delay: 'that request', by: '1500ms' }],
+  }));
 
 test.runIf(userBugNames().includes('redis-lock')).for([
   ['redis-lock', { when: 'any pod sends Redis GET cart', skip: 25, delay: 'that member', by: '600ms', for: '1s' }],
