@@ -71,10 +71,10 @@ export class Faults {
   readonly links: LinkFaults;
   readonly reach: FaultReach;
   /**
-   * The time at which the last request that a fault has delayed arrives. The request is already in transit, so the end
+   * The time at which the last message that a fault has delayed arrives. The message is already in transit, so the end
    * of its fault cannot deliver it earlier.
    */
-  heldUntilMs = 0;
+  heldUntilMs = -Infinity;
   readonly #members: MemberFaults;
   readonly #queue: LifecycleQueue;
   readonly #fabric: FaultSources['fabric'];
@@ -109,6 +109,11 @@ export class Faults {
     this.links.restoreFrom(former.links);
     this.#members.restoreFrom(former.#members);
     for (const faults of former.#hostFaults) this.#hostFaults.add(faults);
+  }
+
+  /** Records that a message which is in transit now can take this long to arrive. */
+  noteDelay(delayMs: number): void {
+    if (delayMs > 0) this.heldUntilMs = Math.max(this.heldUntilMs, this.#fabric.trueMs() + delayMs);
   }
 
   kill(name: string, options: KillOptions = {}): Promise<void> {

@@ -31,6 +31,7 @@ interface Others {
     ofAbsentLinks(rules: readonly FaultRule[]): string | null;
   };
   assertEnd(name: string): void;
+  noteDelay(delayMs: number): void;
 }
 
 export class LinkFaults {
@@ -83,6 +84,7 @@ export class LinkFaults {
     this.#faults.reach.assertLinks(rules);
     if (this.#podsIn(rules).length > 0) await this.#bindPods(rules);
     const former = this.#disturbances;
+    this.#noteDelays(former);
     this.#disturbances = rules;
     await this.refresh();
     this.#warnOfMisses('the disturbance', [former, rules]);
@@ -93,6 +95,7 @@ export class LinkFaults {
     const former = [this.#partition, this.#disturbances];
     this.#cutOff([]);
     this.#partition = [];
+    this.#noteDelays(this.#disturbances);
     this.#disturbances = [];
     await this.refresh();
     this.#warnOfMisses('the fault that was healed', former);
@@ -111,6 +114,7 @@ export class LinkFaults {
   }
 
   async end(rules: readonly FaultRule[]): Promise<void> {
+    this.#noteDelays(rules);
     this.#added.delete(rules);
     await this.refresh();
   }
@@ -158,6 +162,11 @@ export class LinkFaults {
     const isLinked = (from: string, to: string): boolean => !isCut(rules, from, to) && !isCut(rules, to, from);
     const found = paths.filter((path) => paths.filter((other) => isLinked(path, other)).length > paths.length / 2);
     return found.length > 0 ? found : paths;
+  }
+
+  /** Messages that these rules have delayed stay in transit when the rules end. */
+  #noteDelays(ending: readonly FaultRule[]): void {
+    for (const { delayMinMs = 0, delayMaxMs = delayMinMs } of ending) this.#faults.noteDelay(delayMaxMs);
   }
 
   #lists(): readonly (readonly [rules: readonly FaultRule[], fault?: PlacedRule['fault']])[] {

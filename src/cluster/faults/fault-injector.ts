@@ -201,7 +201,7 @@ export class FaultInjector {
         return this.#injectOnLinks(action, random);
       case 'request':
         // The request was disturbed while it was being sent.
-        faults.heldUntilMs = Math.max(faults.heldUntilMs, this.#sources.fabric.trueMs() + action.delayMs);
+        faults.noteDelay(action.delayMs);
         return { targets: [must(action.sender, 'the sender of a request')], heal: async () => {} };
       case 'disk': {
         const targets = await this.#targets.chooseMembers(action.targets, random);
@@ -262,6 +262,7 @@ export class FaultInjector {
     for (const name of targets) clients.get(name)?.links.begin(ofClients);
     const heal: Heal = async (world) => {
       for (const name of targets) world.clients.get(name)?.links.end(ofClients);
+      if (members.length < targets.length) world.faults.noteDelay(fault.delayMaxMs ?? 0);
       await ofMembers?.(world);
     };
     const futility: Injection['futility'] = (reach) => {

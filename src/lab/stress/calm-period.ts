@@ -1,7 +1,7 @@
 /**
  * The last part of a stress run, after the faults and the first `check`. It lasts until the user's system has shown
- * that it is well: its pods are ready, its workloads are served, its timers have fired, its probes pass and its Jobs
- * have ended. What has not happened in time becomes a finding.
+ * that it is well: its delayed messages have arrived, its pods are ready, its workloads are served, its timers have
+ * fired, its probes pass and its Jobs have ended. What has not happened in time becomes a finding.
  */
 import type { Cluster } from '../../cluster/cluster.ts';
 import { hasFakeContainers } from '../../cluster/options/default-parts.ts';
@@ -13,7 +13,7 @@ import { gapsOf } from './core/evidence/rule.ts';
 import type { Topic } from './core/incidents.ts';
 import { type CheckResult, type Finding, findingOf, unknownFinding } from './core/verdict.ts';
 import { type Evidence, listManifests } from './evidence.ts';
-import { FinalCheck } from './final-check.ts';
+import { FinalCheck, heldMaxMs } from './final-check.ts';
 import type { IncidentLog } from './incident-log.ts';
 import type { Load } from './load.ts';
 import type { StressOptions } from './options.ts';
@@ -39,6 +39,8 @@ interface PodState {
   readonly probes: readonly FailedProbe[];
 }
 
+/** The time in which the receiver of a delayed message can act on it. */
+const handlingMs = 1_000;
 const jobFailures: Topic = { about: 'pods', claim: 'their Jobs complete', outcome: 'unknown' };
 
 /** The operations and timers of the calm period change the state, so the check runs before and after it. */
@@ -71,6 +73,7 @@ class CalmPeriod {
     const { log, load, crashes, requests, evidence } = this.#parts;
     const { options, timeouts } = this.#cluster.inspection;
     const hasPods = options.kubernetes && !hasFakeContainers(options);
+    await this.#awaitDelayedMessages();
     const beganMs = this.#cluster.nowMs();
     const isReady = ({ idle, unready }: PodState): boolean =>
       idle.length > 0 ? idle.every(({ isFinal }) => isFinal) : unready.length === 0;
@@ -98,6 +101,16 @@ class CalmPeriod {
 
   #isOver(): boolean {
     return this.#parts.hasEnded() || this.#parts.log.hasViolation;
+  }
+
+  /** A message that is still in transit can change the state, and so its fault is not over. */
+  async #awaitDelayedMessages(): Promise<void> {
+    const { faults, clock } = this.#cluster.inspection;
+    if (faults.heldUntilMs <= clock.trueMs()) return;
+    const isHandled = (): boolean => clock.trueMs() >= faults.heldUntilMs + handlingMs;
+    const arrival = poll(this.#cluster, isHandled, (is) => is || this.#isOver(), heldMaxMs + handlingMs, 200);
+    this.#parts.log.faults.assumeUntil(arrival);
+    await arrival;
   }
 
   /** Resolves with the last state, or with null if the API does not respond. */

@@ -32,6 +32,8 @@ interface Checked {
   readonly requests: number;
 }
 
+/** A delayed message that would arrive later than this after the faults counts as lost. */
+export const heldMaxMs = 2 * maxWaitMs;
 const passesMax = 10;
 const pauseMs = 50;
 /** A check that passes is repeated for at most this time. */
@@ -69,7 +71,7 @@ export class FinalCheck {
     const cluster = this.#cluster;
     const beganMs = cluster.nowMs();
     // The time to settle begins when the last held request has arrived, unless that is held for good.
-    const heldMs = Math.min(Math.max(0, cluster.inspection.faults.heldUntilMs - beganMs), 2 * maxWaitMs);
+    const heldMs = Math.min(Math.max(0, cluster.inspection.faults.heldUntilMs - beganMs), heldMaxMs);
     let reachedMs = beganMs + heldMs;
     let firstWrong: Error | null = null;
     let failures = 0;

@@ -1,0 +1,66 @@
+/** A message that a fault has delayed beyond the end of the load still arrives before the last `check`. */
+import assert from 'node:assert/strict';
+import { describe, expect, test } from 'vitest';
+import type { Cluster } from '../../../../src/index.ts';
+import { stress } from '../../../../src/lab.ts';
+
+const inbox = new URL('inbox-actor.ts', import.meta.url);
+const bare = { kubernetes: false, masters: 1, seconds: 2, simulated: { seed: 1 } } as const;
+
+/** Each fault hits the one tell from `a` to `b`, which is sent after half a second. */
+const faultsOfTell = {
+  request: (by: number) => ({ steps: [{ when: 'actor a sends tell note', delay: 'that request', by }] }),
+  link: (by: number) => ({ steps: [{ delay: 'actor a', to: 'actor b', by, for: '1s' }] }),
+  disturbance: (by: number) => async (cluster: Cluster) => {
+    await cluster.disturb({ from: 'a', to: 'b', delayMinMs: by });
+    await cluster.sleep(1_000);
+    await cluster.heal();
+  },
+};
+
+function withOneTell(faults, allowed: readonly number[]) {
+  let calls = 0;
+  return stress({
+    ...bare,
+    faults,
+    setup: (cluster) => Promise.all(['a', 'b'].map((name) => cluster.spawn(name, inbox))),
+    workloads: [
+      { clients: 1, rate: 10, run: ({ cluster }) => cluster.actor('a').ask(++calls === 6 ? 'send' : 'count', 'b') },
+    ],
+    check: async (cluster) => assert(allowed.includes(await cluster.actor('b').ask('count')), 'the tell has arrived'),
+  });
+}
+
+describe.for(Object.entries(faultsOfTell))('a delay by a %s', ([, faultsOf]) => {
+  test.for([4_000, 100_000])('shows the effect of a tell that is %i ms late', async (by) => {
+    const { outcome, text } = await withOneTell(faultsOf(by), [0]);
+    expect(outcome, text).toBe('violated');
+    expect(text).toMatch(/the tell has arrived\s+The check had passed at an earlier call/);
+  });
+
+  test('lets a test pass that allows for the late tell', async () => {
+    const { outcome, text } = await withOneTell(faultsOf(30_000), [0, 1]);
+    expect(outcome, text).toBe('ok');
+  });
+});
+
+test('a tell that is an hour late counts as lost', async () => {
+  const { outcome, text } = await withOneTell(faultsOfTell.request(3_600_000), [0]);
+  expect(outcome, text).toBe('ok');
+});
+
+test.for([
+  { when: 'any client sends put late', delay: 'that request', by: '10s' },
+  { at: '450ms', delay: 'client-0', by: '4s', for: '100ms' },
+])('a write that has timed out is found if it arrives later, after a delay of $delay', async (step) => {
+  let calls = 0;
+  const run = ({ cluster }) => cluster.store.put(++calls === 6 ? 'late' : 'other', 'x', { timeoutMs: 300 });
+  const { outcome, text } = await stress({
+    ...bare,
+    faults: { steps: [step] },
+    workloads: [{ clients: 1, rate: 10, run }],
+    check: async ({ store }) => assert.equal(await store.get('late'), undefined, 'the write has arrived'),
+  });
+  expect(outcome, text).toBe('violated');
+  expect(text).toContain('the write has arrived');
+});
