@@ -108,6 +108,7 @@ export class Faults {
     this.pods.restoreFrom(former.pods);
     this.links.restoreFrom(former.links);
     this.#members.restoreFrom(former.#members);
+    this.heldUntilMs = former.heldUntilMs;
     for (const faults of former.#hostFaults) this.#hostFaults.add(faults);
   }
 
@@ -261,6 +262,7 @@ export class Faults {
   }
 
   async endOnHosts(faults: Partial<HostFaults>): Promise<void> {
+    for (const { maxMs } of faults.lags ?? []) this.noteDelay(maxMs);
     this.#hostFaults.delete(faults);
     await this.#applyToHosts();
   }

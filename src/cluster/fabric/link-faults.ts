@@ -164,9 +164,10 @@ export class LinkFaults {
     return found.length > 0 ? found : paths;
   }
 
-  /** Messages that these rules have delayed stay in transit when the rules end. */
+  /** Delayed messages stay in transit when these active rules end. The delays of several faults add up on a link. */
   #noteDelays(ending: readonly FaultRule[]): void {
-    for (const { delayMinMs = 0, delayMaxMs = delayMinMs } of ending) this.#faults.noteDelay(delayMaxMs);
+    if (longestDelayMs(ending) === 0) return;
+    this.#faults.noteDelay(this.#lists().reduce((sum, [rules]) => sum + longestDelayMs(rules), 0));
   }
 
   #lists(): readonly (readonly [rules: readonly FaultRule[], fault?: PlacedRule['fault']])[] {
@@ -205,4 +206,8 @@ export class LinkFaults {
     for (const client of this.#cutClients) client.reconnect();
     this.#cutClients = clients;
   }
+}
+
+function longestDelayMs(rules: readonly FaultRule[]): number {
+  return rules.reduce((longest, { delayMinMs = 0, delayMaxMs = delayMinMs }) => Math.max(longest, delayMaxMs), 0);
 }

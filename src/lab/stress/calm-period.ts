@@ -103,14 +103,11 @@ class CalmPeriod {
     return this.#parts.hasEnded() || this.#parts.log.hasViolation;
   }
 
-  /** A message that is still in transit can change the state, and so its fault is not over. */
+  /** A message that a fault has delayed can change the state after that fault has ended. */
   async #awaitDelayedMessages(): Promise<void> {
     const { faults, clock } = this.#cluster.inspection;
-    if (faults.heldUntilMs <= clock.trueMs()) return;
     const isHandled = (): boolean => clock.trueMs() >= faults.heldUntilMs + handlingMs;
-    const arrival = poll(this.#cluster, isHandled, (is) => is || this.#isOver(), heldMaxMs + handlingMs, 200);
-    this.#parts.log.faults.assumeUntil(arrival);
-    await arrival;
+    await poll(this.#cluster, isHandled, (is) => is || this.#isOver(), heldMaxMs + handlingMs, 200);
   }
 
   /** Resolves with the last state, or with null if the API does not respond. */

@@ -11,6 +11,7 @@ const bare = { kubernetes: false, masters: 1, seconds: 2, simulated: { seed: 1 }
 const faultsOfTell = {
   request: (by: number) => ({ steps: [{ when: 'actor a sends tell note', delay: 'that request', by }] }),
   link: (by: number) => ({ steps: [{ delay: 'actor a', to: 'actor b', by, for: '1s' }] }),
+  'pair of faults': (by: number) => ({ steps: [1, 2].flatMap(() => faultsOfTell.link(by / 2).steps) }),
   disturbance: (by: number) => async (cluster: Cluster) => {
     await cluster.disturb({ from: 'a', to: 'b', delayMinMs: by });
     await cluster.sleep(1_000);
@@ -63,4 +64,29 @@ test.for([
   });
   expect(outcome, text).toBe('violated');
   expect(text).toContain('the write has arrived');
+});
+
+test('a late watch event arrives before the last check', async () => {
+  let isSeen = false;
+  let calls = 0;
+  const marker = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'marker' } };
+  const { outcome, text } = await stress({
+    ...bare,
+    kubernetes: true,
+    nodes: 0,
+    controllers: [],
+    faults: { steps: [{ delayWatches: 'every master', by: '8s', for: '1s' }] },
+    setup: ({ api }) =>
+      void api.watch$('configmaps').subscribe(({ object }) => (isSeen ||= object.metadata.name === 'marker')),
+    workloads: [
+      {
+        clients: 1,
+        rate: 10,
+        run: ({ cluster: { api } }) => (++calls === 6 ? api.create(marker) : api.get('namespace/default')),
+      },
+    ],
+    check: () => assert(!isSeen, 'the event has arrived'),
+  });
+  expect(outcome, text).toBe('violated');
+  expect(text).toMatch(/the event has arrived\s+The check had passed at an earlier call/);
 });
