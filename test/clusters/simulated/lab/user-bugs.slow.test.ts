@@ -19,7 +19,7 @@ const fates: Readonly<Record<string, Fate>> = {
 };
 
 /** These programs have their race in `setup`, and `stress` begins its `faults` only after that. */
-const racesInSetup = ['postgres-migrate'];
+const racesInSetup = new Set(['postgres-migrate']);
 
 async function setupWithFaults(module: string, faults: FaultPlan) {
   const { default: program } = await import(pathToFileURL(resolve(module)).href);
@@ -31,7 +31,7 @@ test.for(userBugNames())('%s', async (name) => {
   const fate = fates[name];
   if (fate !== undefined) decidePowerFailures(fate);
   async function runWithFaults(module: string) {
-    const plan = racesInSetup.includes(name) ? { setup: await setupWithFaults(module, faults) } : { faults };
+    const plan = racesInSetup.has(name) ? { setup: await setupWithFaults(module, faults) } : { faults };
     return stress({ module, ...plan, ...(seconds && { seconds }), simulated });
   }
   const resultOf = ({ outcome, text }): string => (outcome === 'violated' && symptom.test(text) ? 'bug' : outcome);
