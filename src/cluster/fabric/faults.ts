@@ -112,8 +112,13 @@ export class Faults {
     for (const faults of former.#hostFaults) this.#hostFaults.add(faults);
   }
 
-  /** Records that a message which is in transit now can take this long to arrive. */
-  noteDelay(delayMs: number): void {
+  /**
+   * Must be called before a fault that can delay messages ends. A message that is in transit now can have the delays of
+   * all active faults of links and watches, and `otherMs` from a fault of its client or of itself alone.
+   */
+  noteDelays(otherMs = 0): void {
+    const lagMs = Math.max(0, ...this.hostFaults().lags.map(({ maxMs }) => maxMs));
+    const delayMs = otherMs + lagMs + this.links.delayMaxMs();
     if (delayMs > 0) this.heldUntilMs = Math.max(this.heldUntilMs, this.#fabric.trueMs() + delayMs);
   }
 
@@ -262,7 +267,7 @@ export class Faults {
   }
 
   async endOnHosts(faults: Partial<HostFaults>): Promise<void> {
-    for (const { maxMs } of faults.lags ?? []) this.noteDelay(maxMs);
+    this.noteDelays();
     this.#hostFaults.delete(faults);
     await this.#applyToHosts();
   }

@@ -6,8 +6,10 @@ import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
 import { type FaultRule, isCut, type PlacedRule } from '../../runtime/host/faults/link-faults.ts';
 import type { ClusterEvent } from '../events.ts';
+import { ClusterOptionsError } from '../options/options.ts';
 import type { ChildFaults } from './child-faults.ts';
 import { resolveForPods, resolveRule, withHomes } from './link-ends.ts';
+import { longestDelayMs, longestTotalDelayMs } from './longest-delay.ts';
 import type { FaultyClient, FaultyClients } from './member-faults.ts';
 import { checkGroups, partitionRules } from './partitions.ts';
 import type { PodFaults } from './pod-faults.ts';
@@ -31,7 +33,7 @@ interface Others {
     ofAbsentLinks(rules: readonly FaultRule[]): string | null;
   };
   assertEnd(name: string): void;
-  noteDelay(delayMs: number): void;
+  noteDelays(): void;
 }
 
 export class LinkFaults {
@@ -81,10 +83,11 @@ export class LinkFaults {
   }
 
   async disturb(rules: readonly FaultRule[]): Promise<void> {
+    this.#assertNames(rules);
     this.#faults.reach.assertLinks(rules);
     if (this.#podsIn(rules).length > 0) await this.#bindPods(rules);
     const former = this.#disturbances;
-    this.#noteDelays(former);
+    this.#faults.noteDelays();
     this.#disturbances = rules;
     await this.refresh();
     this.#warnOfMisses('the disturbance', [former, rules]);
@@ -95,7 +98,7 @@ export class LinkFaults {
     const former = [this.#partition, this.#disturbances];
     this.#cutOff([]);
     this.#partition = [];
-    this.#noteDelays(this.#disturbances);
+    this.#faults.noteDelays();
     this.#disturbances = [];
     await this.refresh();
     this.#warnOfMisses('the fault that was healed', former);
@@ -114,7 +117,7 @@ export class LinkFaults {
   }
 
   async end(rules: readonly FaultRule[]): Promise<void> {
-    this.#noteDelays(rules);
+    this.#faults.noteDelays();
     this.#added.delete(rules);
     await this.refresh();
   }
@@ -164,10 +167,19 @@ export class LinkFaults {
     return found.length > 0 ? found : paths;
   }
 
-  /** Delayed messages stay in transit when these active rules end. The delays of several faults add up on a link. */
-  #noteDelays(ending: readonly FaultRule[]): void {
-    if (longestDelayMs(ending) === 0) return;
-    this.#faults.noteDelay(this.#lists().reduce((sum, [rules]) => sum + longestDelayMs(rules), 0));
+  /** Returns the longest time by which the active rules together can delay a message. */
+  delayMaxMs(): number {
+    const calledMs = longestTotalDelayMs(this.#disturbances);
+    return this.#added.keys().reduce((sum, rules) => sum + longestDelayMs(rules), calledMs);
+  }
+
+  /** A rule may name a member or actor that does not exist yet, but none will have a name such as `actor a`. */
+  #assertNames(rules: readonly FaultRule[]): void {
+    const phrase = namesIn(rules).find((name) => name.includes(' ') && !this.#faults.pods.isPod(name));
+    if (phrase === undefined) return;
+    throw new ClusterOptionsError(
+      `expected * or the name of a member or actor, such as master-0, but got "${phrase}". Give the name alone, or use a fault plan`,
+    );
   }
 
   #lists(): readonly (readonly [rules: readonly FaultRule[], fault?: PlacedRule['fault']])[] {
@@ -175,8 +187,7 @@ export class LinkFaults {
   }
 
   #podsIn(rules: readonly FaultRule[]): readonly string[] {
-    const names = new Set(rules.flatMap(({ from, to, except = [] }) => [from, to, ...except]));
-    return [...names].filter((name) => this.#faults.pods.isPod(name));
+    return namesIn(rules).filter((name) => this.#faults.pods.isPod(name));
   }
 
   async #bindPods(rules: readonly FaultRule[]): Promise<void> {
@@ -208,6 +219,6 @@ export class LinkFaults {
   }
 }
 
-function longestDelayMs(rules: readonly FaultRule[]): number {
-  return rules.reduce((longest, { delayMinMs = 0, delayMaxMs = delayMinMs }) => Math.max(longest, delayMaxMs), 0);
+function namesIn(rules: readonly FaultRule[]): readonly string[] {
+  return [...new Set(rules.flatMap(({ from, to, except = [] }) => [from, to, ...except]))];
 }

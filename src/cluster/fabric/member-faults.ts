@@ -32,7 +32,7 @@ export const wholeProgram = 'program';
 export interface FaultyClient {
   /** The site whose faults the client shares, if it is at one. */
   readonly site: string | undefined;
-  readonly links: Pick<ClientLinks, 'begin' | 'end'>;
+  readonly links: Pick<ClientLinks, 'begin' | 'end' | 'transitMs'>;
   pause(): void;
   resume(): void;
   cutOff(): void;

@@ -201,7 +201,7 @@ export class FaultInjector {
         return this.#injectOnLinks(action, random);
       case 'request':
         // The request was disturbed while it was being sent.
-        faults.noteDelay(action.delayMs);
+        faults.noteDelays(action.delayMs);
         return { targets: [must(action.sender, 'the sender of a request')], heal: async () => {} };
       case 'disk': {
         const targets = await this.#targets.chooseMembers(action.targets, random);
@@ -261,8 +261,10 @@ export class FaultInjector {
     const ofClients = clientLinkFault(action, others, random);
     for (const name of targets) clients.get(name)?.links.begin(ofClients);
     const heal: Heal = async (world) => {
-      for (const name of targets) world.clients.get(name)?.links.end(ofClients);
-      if (members.length < targets.length) world.faults.noteDelay(fault.delayMaxMs ?? 0);
+      for (const { links } of targets.flatMap((name) => world.clients.get(name) ?? [])) {
+        world.faults.noteDelays(links.transitMs());
+        links.end(ofClients);
+      }
       await ofMembers?.(world);
     };
     const futility: Injection['futility'] = (reach) => {

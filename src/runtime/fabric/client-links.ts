@@ -47,6 +47,12 @@ export class ClientLinks {
     return delayMs;
   }
 
+  /** Returns the time until all delayed messages have arrived. */
+  transitMs(): number {
+    const nowMs = this.#clock.monotonicMs();
+    return Math.max(nowMs, ...this.#arrivalsMs.values()) - nowMs;
+  }
+
   /**
    * Waits for a message with this delay until `endMs`. Resolves with null if it has arrived, or else with the failure
    * of its request. `onLate` is called if it arrives after that.

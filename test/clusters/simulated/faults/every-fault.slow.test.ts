@@ -161,6 +161,14 @@ test('a fault whose target returns while it lasts is not reported as prevented',
   expect(faults.map(({ prevented }) => prevented)).toEqual([null, expect.stringContaining('is down'), null, null]);
 });
 
+test.for([{ from: 'actor a' }, { to: 'store leader' }, { except: ['random node'] }])(
+  'disturb refuses %j, which only a plan understands',
+  async (ends) => {
+    await using cluster = await Cluster.start({ simulated, masters: 1, nodes: 0 });
+    await expect(cluster.disturb({ from: '*', to: '*', drop: 1, ...ends })).rejects.toThrow('Give the name alone');
+  },
+);
+
 test('a call is refused if the link inside a member does not exist', async () => {
   await using cluster = await Cluster.start({ simulated, masters: 1, nodes: 0 });
   const from = 'master-0/controllers';

@@ -12,12 +12,21 @@ const faultsOfTell = {
   request: (by: number) => ({ steps: [{ when: 'actor a sends tell note', delay: 'that request', by }] }),
   link: (by: number) => ({ steps: [{ delay: 'actor a', to: 'actor b', by, for: '1s' }] }),
   'pair of faults': (by: number) => ({ steps: [1, 2].flatMap(() => faultsOfTell.link(by / 2).steps) }),
-  disturbance: (by: number) => async (cluster: Cluster) => {
-    await cluster.disturb({ from: 'a', to: 'b', delayMinMs: by });
+  disturbance: (by: number) => disturbing({ from: 'a', to: 'b', delayMinMs: by }),
+  'disturbance with overlapping rules': (by: number) =>
+    disturbing(
+      { from: 'a', to: '*', except: ['main'], delayMinMs: by / 2 },
+      { from: '*', to: 'b', except: ['main'], delayMinMs: by / 2 },
+    ),
+};
+
+function disturbing(...rules) {
+  return async (cluster: Cluster) => {
+    await cluster.disturb(...rules);
     await cluster.sleep(1_000);
     await cluster.heal();
-  },
-};
+  };
+}
 
 function withOneTell(faults, allowed: readonly number[]) {
   let calls = 0;
@@ -50,15 +59,18 @@ test('a tell that is an hour late counts as lost', async () => {
   expect(outcome, text).toBe('ok');
 });
 
+const slowClient = { at: '450ms', delay: 'client-0', by: '4s', for: '100ms' };
+
 test.for([
-  { when: 'any client sends put late', delay: 'that request', by: '10s' },
-  { at: '450ms', delay: 'client-0', by: '4s', for: '100ms' },
-])('a write that has timed out is found if it arrives later, after a delay of $delay', async (step) => {
+  ['that request', [{ when: 'any client sends put late', delay: 'that request', by: '10s' }]],
+  ['its client', [slowClient]],
+  ['two faults of its client', [slowClient, slowClient]],
+])('a write that has timed out is found if it arrives later, after a delay of %s', async ([, steps]) => {
   let calls = 0;
   const run = ({ cluster }) => cluster.store.put(++calls === 6 ? 'late' : 'other', 'x', { timeoutMs: 300 });
   const { outcome, text } = await stress({
     ...bare,
-    faults: { steps: [step] },
+    faults: { steps },
     workloads: [{ clients: 1, rate: 10, run }],
     check: async ({ store }) => assert.equal(await store.get('late'), undefined, 'the write has arrived'),
   });
