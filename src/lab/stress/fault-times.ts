@@ -78,7 +78,7 @@ export class FaultTimes {
     // A fault of a member begins with an event, so a large cluster is not searched without one.
     const members = this.#wasInForce ? [...roster.members(), ...this.#cluster.nodes()] : [];
     const isInForce =
-      this.#planned + this.#assumed + this.#paused.size + faults.rules.length > 0 ||
+      this.#planned + this.#assumed + this.#paused.size + faults.rules().length > 0 ||
       members.some((name) => faults.isImpaired(name));
     const nowMs = clock.trueMs();
     if ((isInForce || this.#wasInForce) && nowMs > this.lastMs) this.momentsMs.push(nowMs);
