@@ -62,7 +62,7 @@ export type FaultView = Pick<
   | 'refusesWrites'
   | 'stopsClients'
   | 'isClusterPaused'
-  | 'heldUntilMs'
+  | 'lastArrivalMs'
 >;
 
 export class Faults {
@@ -70,11 +70,6 @@ export class Faults {
   readonly pods: PodFaults;
   readonly links: LinkFaults;
   readonly reach: FaultReach;
-  /**
-   * The time at which the last message that a fault has delayed arrives. The message is already in transit, so the end
-   * of its fault cannot deliver it earlier.
-   */
-  heldUntilMs = -Infinity;
   readonly #members: MemberFaults;
   readonly #queue: LifecycleQueue;
   readonly #fabric: FaultSources['fabric'];
@@ -85,6 +80,8 @@ export class Faults {
   readonly #planned: FaultSources['planned'];
   readonly #hostFaults = new Set<Partial<HostFaults>>();
   readonly #shutdowns = new Set<{ readonly name: string; isCutShort: boolean }>();
+  /** The end of a fault does not deliver the messages that it has delayed. The last of them arrives at this time. */
+  #heldUntilMs = -Infinity;
 
   constructor(sources: FaultSources) {
     const { fabric, launcher, hasReplicas, roster } = sources;
@@ -108,18 +105,23 @@ export class Faults {
     this.pods.restoreFrom(former.pods);
     this.links.restoreFrom(former.links);
     this.#members.restoreFrom(former.#members);
-    this.heldUntilMs = former.heldUntilMs;
+    this.#heldUntilMs = former.#heldUntilMs;
     for (const faults of former.#hostFaults) this.#hostFaults.add(faults);
   }
 
-  /**
-   * Must be called before a fault that can delay messages ends. A message that is in transit now can have the delays of
-   * all active faults of links and watches, and `otherMs` from a fault of its client or of itself alone.
-   */
+  /** Must be called before a fault that can delay messages ends. See `lastArrivalMs`. */
   noteDelays(otherMs = 0): void {
+    this.#heldUntilMs = this.lastArrivalMs(otherMs);
+  }
+
+  /**
+   * Returns the time by which all messages that faults have delayed so far have arrived. A message can have the delays
+   * of all active faults of links and watches, and `otherMs` from a fault of its client or of itself alone.
+   */
+  lastArrivalMs(otherMs = 0): number {
     const lagMs = Math.max(0, ...this.hostFaults().lags.map(({ maxMs }) => maxMs));
     const delayMs = otherMs + lagMs + this.links.delayMaxMs();
-    if (delayMs > 0) this.heldUntilMs = Math.max(this.heldUntilMs, this.#fabric.trueMs() + delayMs);
+    return Math.max(this.#heldUntilMs, delayMs > 0 ? this.#fabric.trueMs() + delayMs : -Infinity);
   }
 
   kill(name: string, options: KillOptions = {}): Promise<void> {

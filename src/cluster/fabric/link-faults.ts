@@ -4,6 +4,7 @@
  */
 import type { Fabric } from '../../runtime/fabric/fabric.ts';
 import type { Launcher } from '../../runtime/fabric/launcher.ts';
+import { homesOf } from '../../runtime/fabric/topology.ts';
 import { type FaultRule, isCut, type PlacedRule } from '../../runtime/host/faults/link-faults.ts';
 import type { ClusterEvent } from '../events.ts';
 import { ClusterOptionsError } from '../options/options.ts';
@@ -169,7 +170,8 @@ export class LinkFaults {
 
   /** Returns the longest time by which the active rules together can delay a message. */
   delayMaxMs(): number {
-    const calledMs = longestTotalDelayMs(this.#disturbances);
+    const homes = new Map(this.#disturbances.length === 0 ? [] : homesOf(this.#sources.launcher.topology));
+    const calledMs = longestTotalDelayMs(this.#disturbances, homes);
     return this.#added.keys().reduce((sum, rules) => sum + longestDelayMs(rules), calledMs);
   }
 

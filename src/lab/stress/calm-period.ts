@@ -106,7 +106,8 @@ class CalmPeriod {
   /** A message that a fault has delayed can change the state after that fault has ended. */
   async #awaitDelayedMessages(): Promise<void> {
     const { faults, clock } = this.#cluster.inspection;
-    const isHandled = (): boolean => clock.trueMs() >= faults.heldUntilMs + handlingMs;
+    const handledMs = faults.lastArrivalMs() + handlingMs;
+    const isHandled = (): boolean => clock.trueMs() >= handledMs;
     await poll(this.#cluster, isHandled, (is) => is || this.#isOver(), heldMaxMs + handlingMs, 200);
   }
 

@@ -71,7 +71,7 @@ export class FinalCheck {
     const cluster = this.#cluster;
     const beganMs = cluster.nowMs();
     // The time to settle begins when the last held request has arrived, unless that is held for good.
-    const heldMs = Math.min(Math.max(0, cluster.inspection.faults.heldUntilMs - beganMs), heldMaxMs);
+    const heldMs = Math.min(Math.max(0, cluster.inspection.faults.lastArrivalMs() - beganMs), heldMaxMs);
     let reachedMs = beganMs + heldMs;
     let firstWrong: Error | null = null;
     let failures = 0;

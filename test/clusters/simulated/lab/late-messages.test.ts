@@ -13,6 +13,8 @@ const faultsOfTell = {
   link: (by: number) => ({ steps: [{ delay: 'actor a', to: 'actor b', by, for: '1s' }] }),
   'pair of faults': (by: number) => ({ steps: [1, 2].flatMap(() => faultsOfTell.link(by / 2).steps) }),
   disturbance: (by: number) => disturbing({ from: 'a', to: 'b', delayMinMs: by }),
+  'disturbance that is never healed': (by: number) => (cluster: Cluster) =>
+    cluster.disturb({ from: 'a', to: 'b', delayMinMs: by }),
   'disturbance with overlapping rules': (by: number) =>
     disturbing(
       { from: 'a', to: '*', except: ['main'], delayMinMs: by / 2 },
