@@ -245,6 +245,12 @@ const stopped = (starts: readonly Start[], count = 1): readonly Start[] =>
   starts.flatMap((start) => endings.slice(0, count).map((end) => ending(start, end)));
 const below = (init: string, start: Start): Start => ({ ...start, command: [...init.split(' '), ...start.command] });
 
+/** A signal for a process group also reaches the tools in it. */
+const besideTools = [
+  "trap 'exit 9' TERM\nnode app.js | cat\n",
+  'trap : TERM INT\nnode app.js &\nsleep 100\nwait\n',
+].map((text) => below('tini -g --', script(text)));
+
 const plainInits = {
   tini: [
     words('tini node app.js a'),
@@ -268,7 +274,12 @@ export const fixedEntryPoints: readonly EntryPoint[] = [
     scripts.map((start) => ({ ...start, command: ['bash', ...start.command.slice(1)] })),
   ),
   ...shells.flatMap((shell) => {
-    const children = [line('node app.js; true'), script('node app.js\n'), script('node app.js & wait\n')];
+    const children = [
+      line('node app.js; true'),
+      script('node app.js\n'),
+      script('node app.js & wait\n'),
+      line('node app.js | cat'),
+    ];
     const starts = children.flatMap((child) => [child, below('tini --', child), below('tini -g --', child)]);
     return judged(
       shell,
@@ -276,6 +287,8 @@ export const fixedEntryPoints: readonly EntryPoint[] = [
       [...starts, words('npm start')].flatMap((start) => endings.slice(2, 4).map((end) => ending(start, end))),
     );
   }),
+  ...shells.flatMap((shell) => judged(shell, shell, stopped(besideTools, 3))),
+  ...shells.flatMap((shell) => judged(shell, shell, [script('(exit 3) & pid=$!\nwait $pid\nwait $pid\n')])),
   ...executions,
   { judge: 'execve', shell: 'dash', ...line('chmod +x entry && exec ./entry'), files: { entry: programs[0] } },
   ...judged('execve', 'dash', searches),

@@ -91,7 +91,7 @@ export class ContainerPrograms implements Programs {
   #builtIn(name: string): Tool | undefined {
     const own = baseName(name);
     if (this.#host.serverCommands.includes(own))
-      return (call) => call.ownProcess.run(runChild(call, this.#host, { type: 'server', name: own }, call.args));
+      return (call) => runChild(call, this.#host, { type: 'server', name: own }, call.args);
     const tool = this.#launchers.get(own);
     return tool && own === 'chmod' ? (call) => tool({ ...call, files: this.#withImageModes(call.files) }) : tool;
   }
@@ -154,7 +154,7 @@ export class ContainerPrograms implements Programs {
     if (program.type === 'refused') throw unsupported(program.message);
     if (program.type === 'unexecutable') return yield* notExecuted(call, program, [path, ...args]);
     if (program.type === 'script') return yield* exec(call, [...program.argv, ...args]);
-    return yield* call.ownProcess.run(runChild(call, this.#host, program, args));
+    return yield* runChild(call, this.#host, program, args);
   }
 }
 

@@ -38,7 +38,7 @@ export function* supervise(call: ToolCall, argv: readonly string[], options: Sup
     return child.signal(name);
   };
   ownProcess.handler = (name) => (name === 'SIGKILL' ? null : forward(name, { signal }, call));
-  const code = yield* ownProcess.run(child.run(call.run(argv, call, env, { ownProcess: child, folder })));
+  const code = yield* child.run(call.run(argv, call, env, { ownProcess: child, folder }));
   return codes.has(code) ? (afterSignal ?? code) : code;
 }
 

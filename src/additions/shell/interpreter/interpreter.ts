@@ -371,7 +371,7 @@ export class Interpreter implements CompoundShell {
     const { files, dialect } = state;
     const call = { ...this.#streams, name, args, env, files, dialect, machine, ownProcess, memory, run, newShell };
     try {
-      return yield* tool({ report: (error) => report(this, error, name), ...call });
+      return yield* ownProcess.run(tool({ report: (error) => report(this, error, name), ...call }));
     } catch (error) {
       if (error instanceof Leave || passesThrough(error)) throw error;
       return yield* this.#failed(error as Error, error instanceof UsageError && troubledBy2.has(name) ? 2 : 1, name);

@@ -23,11 +23,6 @@ export function isBash(name: string): boolean {
   return /(^|\/)bash$/.test(name);
 }
 
-/** Runs the shell. Returns its exit code. */
-export function sh(call: ToolCall): Task<number> {
-  return call.ownProcess.run(runShell(call));
-}
-
 function dialectOf({ name, machine }: ToolCall): Dialect {
   const ofImage = machine.programs?.dialect ?? 'busybox';
   if (isBash(name)) return 'bash';
@@ -42,7 +37,8 @@ export function exportedByShell(env: Variables, dialect: Dialect, folder: string
   return { ...Object.fromEntries(kept), PWD: folder };
 }
 
-function* runShell(call: ToolCall): Task<number> {
+/** Runs the shell. Returns its exit code. */
+export function* sh(call: ToolCall): Task<number> {
   const given = shellArguments(call.name, call.args);
   const { stdin, stdout, stderr, ownProcess, files } = call;
   const dialect = dialectOf(call);

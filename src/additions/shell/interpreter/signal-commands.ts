@@ -63,7 +63,9 @@ export function* waitFor({ state, streams }: Shell, args: readonly string[]): Ta
   const [signal] = state.pendingSignals;
   if (signal !== undefined && !isDone()) return exitCodeAfter(signal);
   const ended = isForAny ? wanted.filter(isOver).slice(0, 1) : wanted;
-  if (pids.length === 0) state.backgrounds = state.backgrounds.filter((each) => !ended.includes(each));
+  // Only bash in its POSIX mode forgets the exit code of a job that is named.
+  if (pids.length === 0 || (state.isBash && state.isPosix))
+    state.backgrounds = state.backgrounds.filter((each) => !ended.includes(each));
   if (args.length === 0) return 0;
   return ended.at(-1)?.job.result() ?? notFoundCode;
 }

@@ -159,6 +159,7 @@ function* timeout(call: ToolCall): Task<number> {
   // 0 means no limit.
   const endMs = limitMs === 0 ? Number.POSITIVE_INFINITY : tasks.nowMs + limitMs;
   const child = tasks.fork();
+  call.ownProcess.handler = (name) => (/^SIG(?:HUP|INT|QUIT|TERM)$/.test(name) ? child.signal(name) : null);
   const job = tasks.start(child.run(call.run(command, call, {}, { ownProcess: child })));
   try {
     while (!job.isOver && tasks.nowMs < endMs) yield { isOver: () => job.isOver, atMs: endMs };
