@@ -51,7 +51,7 @@ export async function benchPostgresMemory(): Promise<Figure[]> {
   return figures;
 }
 
-function needPostgres(): void {
+export function needPostgres(): void {
   needProgram('postgres', postgresFolder);
   needProgram('cc');
 }

@@ -9,7 +9,8 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { FaultPlan } from '../src/index.ts';
 import { type FuzzOptions, fuzz, replay } from '../src/lab.ts';
-import { childrenCpuMs } from './postgres.ts';
+import { childrenCpuMs, needPostgres } from './postgres.ts';
+import { MissingProgramError, needProgram } from './programs.ts';
 import { runsWithRandomFaults } from './random-faults.ts';
 import type { Figure } from './statistics.ts';
 import { differenceText, readRecord, record, type SearchResult } from './user-bugs-record.ts';
@@ -65,12 +66,26 @@ interface UserBug {
   readonly cause: readonly RegExp[];
 }
 
-/** Those with a database need packages from the folder PUBLISHED, which `.ci/published` fills. */
 export function userBugNames(): string[] {
   return readdirSync(programsFolder)
     .flatMap((file) => /^([\w-]+)\.mjs$/.exec(file)?.[1] ?? [])
-    .filter((name) => !/^(?:etcd|postgres|redis)-/.test(name) || process.env['PUBLISHED'] !== undefined)
     .sort();
+}
+
+/** The programs with a database need packages from the folder PUBLISHED, which `.ci/published` fills. */
+export function hasPackages(name: string): boolean {
+  return !/^(?:etcd|postgres|redis)-/.test(name) || process.env['PUBLISHED'] !== undefined;
+}
+
+/** Throws MissingProgramError. */
+function needPrograms(names: readonly string[]): void {
+  const lacking = names.filter((name) => !hasPackages(name));
+  if (lacking.length > 0)
+    throw new MissingProgramError(
+      `the packages of ${lacking.join(', ')} are missing: run ".ci/published FOLDER" and set PUBLISHED=FOLDER, or name other programs`,
+    );
+  if (names.some((name) => name.startsWith('postgres-'))) needPostgres();
+  if (names.some((name) => name.startsWith('redis-'))) needProgram('redis-server');
 }
 
 /** Loads a program, and replaces each `@label` in its `cause` with the source location that traces print. */
@@ -93,6 +108,7 @@ export async function benchUserBugs(names: readonly string[]): Promise<Figure[]>
     throw new Error(`USER_BUGS_RECORD is "${recordMode}"; use write or check`);
   const chosen = userBugNames().filter((name) => names.includes(name));
   const programs = chosen.length > 0 ? chosen : userBugNames();
+  needPrograms(programs);
   const kept = process.env['USER_BUGS_FOLDER'];
   const root = kept ?? mkdtempSync(join(tmpdir(), 'user-bugs-'));
   const results: ProgramResult[] = [];

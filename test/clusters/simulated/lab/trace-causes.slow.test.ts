@@ -4,7 +4,7 @@
  */
 import { resolve } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { loadUserBug, userBugNames } from '../../../../benchmarks/user-bugs.ts';
+import { hasPackages, loadUserBug } from '../../../../benchmarks/user-bugs.ts';
 import { violationsOf } from '../../../../src/lab/engine/core/violation.ts';
 import { TrialPool } from '../../../../src/lab/engine/trial-pool.ts';
 import { rules } from '../../../../src/lab/replay/core/selection.ts';
@@ -38,7 +38,7 @@ test('the trace of stale-fill shows the cause', () =>
     steps: [{ when: 'any pod sends POST /fill', skip: 3, times: 5, delay: 'that request', by: '1500ms' }],
   }));
 
-test.runIf(userBugNames().includes('redis-lock')).for([
+test.runIf(hasPackages('redis-lock')).for([
   ['redis-lock', { when: 'any pod sends Redis GET cart', skip: 25, delay: 'that member', by: '600ms', for: '1s' }],
   ['redis-job', { when: 'any pod sends Redis HSETNX payouts', skip: 5, pause: 'pod/db-0', for: '4s' }],
   ['redis-failover', undefined],

@@ -5,7 +5,7 @@
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
-import { loadUserBug, userBugNames } from '../../../../benchmarks/user-bugs.ts';
+import { hasPackages, loadUserBug, userBugNames } from '../../../../benchmarks/user-bugs.ts';
 import type { Cluster, FaultPlan } from '../../../../src/index.ts';
 import { stress } from '../../../../src/lab.ts';
 import { decidePowerFailures, type Fate } from '../../../support/power-failures.ts';
@@ -26,7 +26,7 @@ async function setupWithFaults(module: string, faults: FaultPlan) {
   return (cluster: Cluster) => Promise.all([cluster.faults.run(faults), program.setup(cluster)]);
 }
 
-test.for(userBugNames())('%s', async (name) => {
+test.for(userBugNames().filter(hasPackages))('%s', async (name) => {
   const { buggy, fixed, faults, symptom, seconds, needsFaults = true } = await loadUserBug(name);
   const fate = fates[name];
   if (fate !== undefined) decidePowerFailures(fate);
