@@ -245,10 +245,13 @@ const stopped = (starts: readonly Start[], count = 1): readonly Start[] =>
   starts.flatMap((start) => endings.slice(0, count).map((end) => ending(start, end)));
 const below = (init: string, start: Start): Start => ({ ...start, command: [...init.split(' '), ...start.command] });
 
-/** A signal for a process group also reaches the tools in it. */
+/** A signal for a process group also reaches the tools in it, unless they ignore it. */
 const besideTools = [
   "trap 'exit 9' TERM\nnode app.js | cat\n",
   'trap : TERM INT\nnode app.js &\nsleep 100\nwait\n',
+  "trap '' TERM INT\nnode app.js | cat\n",
+  "trap : TERM INT\nnode app.js | (trap '' TERM; tee -i)\n",
+  "trap '' TERM INT\necho serving\nexec sleep 100\n",
 ].map((text) => below('tini -g --', script(text)));
 
 const plainInits = {

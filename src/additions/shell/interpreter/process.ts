@@ -34,6 +34,8 @@ export class Process {
   readonly isInit: boolean;
   /** The handler of its current program. It returns null for a signal that has its default effect. */
   handler: ((signal: string) => SignalEffect | null) | null = null;
+  /** The signals that have no default effect, as after `trap '' TERM`. Children and later programs inherit this. */
+  ignored = new Set<string>();
   program: 'shell' | 'tool' | 'external' = 'tool';
   /** Undefined for the user of the container. */
   user: ShellUser | undefined;
@@ -51,7 +53,7 @@ export class Process {
   signal(name: string): SignalEffect {
     const effect = this.handler?.(name) ?? null;
     if (effect !== null) return effect;
-    if (harmless.test(name)) return 'handled';
+    if (harmless.test(name) || this.ignored.has(name)) return 'handled';
     if (this.isInit) return this.program === 'shell' ? 'ignoredByShell' : 'ignoredByInit';
     this.exit(exitCodeAfter(name));
     return this.program === 'shell' ? 'endsShell' : 'ends';

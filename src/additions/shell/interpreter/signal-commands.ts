@@ -40,6 +40,8 @@ export function* setTrap({ state, machine, streams }: Shell, args: readonly stri
     if (signal === 'SIGKILL') continue;
     if (script === null) state.traps.delete(signal);
     else state.traps.set(signal, script);
+    if (script === '') state.ownProcess.ignored.add(signal);
+    else state.ownProcess.ignored.delete(signal);
     if (signal === 'SIGTERM') machine.onTerminate(script === null ? null : () => void handle(signal));
   }
   state.ownProcess.handler = handle;

@@ -64,7 +64,8 @@ export class Tasks {
 
   fork(parent?: Process): Process {
     this.#lastPid += 1;
-    return Object.assign(new Process(this.#lastPid, this.processes), { user: parent?.user });
+    const inherited = { user: parent?.user, ignored: new Set(parent?.ignored) };
+    return Object.assign(new Process(this.#lastPid, this.processes), inherited);
   }
 
   /** Ends all tasks. */

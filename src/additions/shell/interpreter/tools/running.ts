@@ -102,7 +102,7 @@ function* time(call: ToolCall): Task<number> {
   return code;
 }
 
-/** Runs the command after the options. Priorities, sessions and hang-ups do not exist here. */
+/** Runs the command after the options. Priorities and sessions do not exist here. */
 function passOn(known: string): Tool {
   const table = optionTable(known);
   return (call) => {
@@ -155,7 +155,10 @@ export const runningTools: Readonly<Record<string, Tool>> = {
   killall: pkill,
   watch,
   time,
-  nohup: passOn(''),
+  nohup(call) {
+    call.ownProcess.ignored.add('SIGHUP');
+    return passOn('')(call);
+  },
   nice: passOn('n,adjustment='),
   ionice: passOn('c,class= n,classdata= t,ignore'),
   setsid: passOn('w,wait'),

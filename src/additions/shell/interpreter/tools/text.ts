@@ -239,6 +239,7 @@ const teeOptions = optionTable('a,append i,ignore-interrupts p output-error=?');
 
 function* tee(call: ToolCall): Task<number> {
   const options = readOptions(call.args, teeOptions);
+  if (options.has('i')) call.ownProcess.ignored.add('SIGINT');
   const writers = options.operands.map((path) => openWriter(call, path, options.has('a') ? 'a' : 'w'));
   try {
     for (let bytes = yield* call.stdin.read(); bytes !== null; bytes = yield* call.stdin.read()) {
