@@ -38,13 +38,11 @@ describe('a search', () => {
   });
 
   const sabotages = Object.entries({ ...sabotagesOfTest, ...sabotagesOfTraffic }).filter(([, each]) => !each.isOfPlan);
-  test.each(sabotages)(
-    '%s',
-    async (_, { change, says, outcome: expected, needsFault }) => {
-      const { outcome, text } = await search(expected === 'violated' || needsFault ? 30 : 3, change);
-      expect(outcome, text).not.toBe('ok');
-      expect(text).toMatch(says);
-    },
-    120_000,
-  );
+  // Most sabotages need a long pause of the shop, which is one of the single faults. Trying them all takes 55 to 65 runs.
+  const runsForAllFaults = 70;
+  test.each(sabotages)('%s', async (_, { change, says, outcome: expected, needsFault }) => {
+    const { outcome, text } = await search(expected === 'violated' || needsFault ? runsForAllFaults : 3, change);
+    expect(outcome, text).not.toBe('ok');
+    expect(text).toMatch(says);
+  });
 });
