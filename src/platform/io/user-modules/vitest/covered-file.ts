@@ -13,7 +13,6 @@ import type { VitestWorker } from './vitest-worker.ts';
 
 const staticImport = /await __vite_ssr_import__\("(?:[^"\\]|\\.)*"(?:, \{.*?\})?\)/g;
 const dynamicImport = /__vite_ssr_dynamic_import__\("([^"\\]+)"/g;
-const inlineMap = /\/\/# sourceMappingURL=data:application\/json;.*?base64,(.*)/;
 
 /** The variables that Vite's code expects. They are declared after the code, because it must keep its offset. */
 const viteScope = `
@@ -28,13 +27,12 @@ export async function coveredFile(file: CompiledFile, vitest: VitestWorker): Pro
   if (isInline(file.url)) return file;
   const name = fileURLToPath(file.url).replaceAll('\\', '/');
   try {
-    const original = (await vitest.codeOf(name)) ?? '';
-    const encodedMap = inlineMap.exec(original)?.[1];
-    if (encodedMap === undefined || (original.match(staticImport) ?? []).length !== file.imports.length) return file;
+    const { code: original, sourceMap: originalMap } = await vitest.codeOf(name);
+    if (!originalMap || (original.match(staticImport) ?? []).length !== file.imports.length) return file;
     const code = wrap(original, file, vitest.startOffset);
     // Vite leaves syntax, such as decorators, that this version of Node.js may not have.
     void new Script(code);
-    const { names, mappings } = JSON.parse(Buffer.from(encodedMap, 'base64').toString());
+    const { names, mappings } = JSON.parse(originalMap);
     const sourceMap = JSON.stringify({ version: 3, sources: [file.url], names, mappings });
     const dynamicImports = [...original.matchAll(dynamicImport)].map(([, id = '']) => linkOf(id, file, vitest));
     return { ...file, name, code, sourceMap, dynamicImports };

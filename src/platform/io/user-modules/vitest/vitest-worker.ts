@@ -2,22 +2,39 @@
  * Gives access to the internal state of Vitest in the thread of a test, so that the files of actors count in its
  * coverage report. None of it is public API, so callers expect it to fail.
  */
-import { readFileSync } from 'node:fs';
+import { randomUUID } from 'node:crypto';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 
 interface WorkerState {
   readonly config: {
     readonly root: string;
-    readonly coverage: { readonly enabled: boolean; readonly provider: string };
+    readonly coverage: {
+      readonly enabled: boolean;
+      readonly provider: string;
+      /** Vitest 5 takes counts as files in this folder, and Vitest 4 as objects. */
+      readonly coverageFilesDirectory?: string;
+    };
   };
   readonly ctx: { readonly projectName?: string };
   readonly environment: { readonly name: string; readonly viteEnvironment?: string };
   readonly filepath?: string;
   readonly moduleExecutionInfo: Map<string, { readonly startOffset: number; duration?: number; selfTime?: number }>;
   readonly rpc: {
-    fetch(id: string, importer: undefined, environment: string): Promise<{ code?: string; tmp?: string }>;
+    fetch(id: string, importer: undefined, environment: string): Promise<Partial<ViteCode> & { tmp?: string }>;
     onAfterSuiteRun(report: object): unknown;
   };
 }
+
+interface ViteCode {
+  readonly code: string;
+  /** As JSON. */
+  readonly sourceMap: string | undefined;
+}
+
+/** Where Vitest 4 puts the source map in its code, and where Vitest 5 puts it in its temporary files. */
+const inlineMap = /\/\/# sourceMappingURL=data:application\/json;.*?base64,(.*)/;
+const mapSeparator = '\n//# vitestSourceMap=';
 
 let reports = 0;
 
@@ -40,12 +57,15 @@ export class VitestWorker {
   }
 
   /** Returns the code that Vitest would run for a file, and makes Vitest expect its wrapper in that file's counts. */
-  async codeOf(id: string): Promise<string | undefined> {
+  async codeOf(id: string): Promise<ViteCode> {
     const { rpc, moduleExecutionInfo } = this.#state;
-    const { code, tmp } = await rpc.fetch(id, undefined, this.#environment);
+    const fetched = await rpc.fetch(id, undefined, this.#environment);
     if (!moduleExecutionInfo.has(id))
       moduleExecutionInfo.set(id, { startOffset: this.startOffset, duration: 0, selfTime: 0 });
-    return code ?? (tmp && readFileSync(tmp, 'utf8'));
+    const text = fetched.code ?? (fetched.tmp === undefined ? '' : readFileSync(fetched.tmp, 'utf8'));
+    const [code = '', appended] = text.split(mapSeparator);
+    const inline = inlineMap.exec(code)?.[1];
+    return { code, sourceMap: fetched.sourceMap ?? appended ?? (inline && Buffer.from(inline, 'base64').toString()) };
   }
 
   /** Returns the path, or the name of the package, for which Vite has written this id. */
@@ -56,8 +76,12 @@ export class VitestWorker {
 
   /** Adds the counts of another thread to the report. */
   report(scripts: readonly object[]): void {
-    const { rpc, ctx, filepath } = this.#state;
-    const coverage = { result: scripts.map((script) => ({ ...script, startOffset: this.startOffset })) };
+    const { rpc, ctx, filepath, config } = this.#state;
+    const counts = { result: scripts.map((script) => ({ ...script, startOffset: this.startOffset })) };
+    const folder = config.coverage.coverageFilesDirectory;
+    const file = folder && join(folder, `coverage-${randomUUID()}.json`);
+    if (file) writeFileSync(file, JSON.stringify(counts));
+    const coverage = file ?? counts;
     reports += 1;
     // A report replaces an earlier one with the same test files.
     const testFiles = [filepath, `thread ${reports}`];
