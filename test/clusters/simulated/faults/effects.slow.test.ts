@@ -26,7 +26,7 @@ const leads: Measure = async ({ cluster, leader }) => (await cluster.leader()).n
 const isSlow: Measure = async ({ cluster }) => (await writeMs(cluster)) > 20;
 const masters: Measure = async ({ cluster }) => cluster.masters().length;
 
-/** Whether each of a hundred writes costs a follower's store more inputs than usual. */
+/** A write usually costs the store of a follower three inputs, and nearly five if its messages come twice. */
 const isDoubled: Measure = async ({ cluster, leader }) => {
   const follower = cluster.masters().find((name) => name !== leader) ?? '';
   const { universe } = cluster.inspection;
@@ -37,7 +37,7 @@ const isDoubled: Measure = async ({ cluster, leader }) => {
   };
   const before = await taken();
   for (let n = 0; n < 100; n += 1) await cluster.store.put('key', 'value');
-  return (await taken()) - before > 500;
+  return (await taken()) - before > 400;
 };
 
 const isUneven: Measure = async ({ cluster }) => {
