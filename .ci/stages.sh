@@ -5,11 +5,11 @@ commit_stages=(check package platform clusters judges search)
 stages=(
   "${commit_stages[@]}"
   cores simulated:{1..3}/3 threads:{1..4}/4 external:{1..3}/3 browser differential manual:{1..2}/2
-  postgres isolation redis redissuite nodejs buildkit launchers published variants layouts:{1..4}/4 imitations
+  postgres isolation redis redissuite nodejs buildkit porcupine launchers published variants layouts:{1..4}/4 imitations
   files soak properties scenarios workloads cluster fuzz score mutants counts bugs:{1..12}/12
 )
 # These read no Markdown, so a change of the manual does not outdate their results.
-code_stages=(search differential isolation redissuite nodejs buildkit launchers soak scenarios workloads cluster fuzz score mutants counts bugs)
+code_stages=(search differential isolation redissuite nodejs buildkit porcupine launchers soak scenarios workloads cluster fuzz score mutants counts bugs)
 
 cpus=.ci/imitations/cpus
 quick=(! -name '*.slow.test.ts')
@@ -109,7 +109,7 @@ stage_external() {
   need_peers python java
   export SECOND_RUNS=yes REDIS_SENTINEL=yes
   tests test/external ! -path '*/browser/*' ! -path '*/nodejs/*' ! -path '*/postgres/*' ! -path '*/redis/*' \
-    ! -path '*/buildkit/*' ! -path '*/shells/*' ! -name 'published.*'
+    ! -path '*/buildkit/*' ! -path '*/porcupine/*' ! -path '*/shells/*' ! -name 'published.*'
 }
 
 stage_browser() {
@@ -157,6 +157,11 @@ stage_buildkit() {
   need_copy BUILDKIT 'moby/buildkit'
   need_copy PATTERNMATCHER 'moby/patternmatcher'
   tests test/external/buildkit
+}
+
+stage_porcupine() {
+  need_copy PORCUPINE 'anishathalye/porcupine'
+  tests test/external/porcupine
 }
 
 stage_launchers() {
