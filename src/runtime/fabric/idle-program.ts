@@ -9,7 +9,7 @@
  * time has decided how much virtual time has passed, and the program gets a warning.
  */
 
-import type { FabricEnvironment } from './environment.ts';
+import type { FabricEnvironment, FileJobs } from './environment.ts';
 
 export interface IdleProgramOptions {
   readonly environment: FabricEnvironment;
@@ -38,6 +38,8 @@ export class IdleProgram {
   #subscriptions = 0;
   /** The resources that kept the program running when it last called the cluster, by type. */
   #known: ReadonlyMap<string, number> = new Map();
+  /** Those since the last call. */
+  #fileJobs: FileJobs | undefined;
   #cancelCheck: (() => void) | undefined;
   #stopTime: (() => void) | null = null;
   /** Set when time passes, until the program goes on: whether it was idle then, or had other work for too long. */
@@ -68,8 +70,11 @@ export class IdleProgram {
     if (this.#guess !== null && !this.#isReacting) this.#options.warn(realTimeWarning);
     this.#guess = null;
     this.#halt();
+    this.#fileJobs?.stop();
+    this.#fileJobs = undefined;
     if (this.#subscriptions === 0 || this.#options.isCalling()) return;
     this.#known = activeResources(this.#options.environment);
+    this.#fileJobs = this.#options.environment.watchFileJobs?.();
     this.#scheduleCheck(maxWaitMs);
   }
 
@@ -110,6 +115,7 @@ export class IdleProgram {
   }
 
   #isWorking(ownTimers = 0): boolean {
+    if ((this.#fileJobs?.count() ?? 0) > 0) return true;
     const own = (type: string): number => (type === 'Timeout' ? ownTimers : 0);
     return [...activeResources(this.#options.environment)].some(
       ([type, count]) => count - own(type) > (this.#known.get(type) ?? 0),
