@@ -41,10 +41,10 @@ export const storeWitnesses = {
     cluster.events$.subscribe((event) => {
       if (event.type === 'actorFailed') failures.push(event.fault.error.message.replace(/ \{.*/, ''));
     });
-    // On slow links, two masters sometimes stand for election at the same time.
-    const slow = { delay: 'every master', by: ['20ms', '100ms'], for: '40s' } as const;
-    await cluster.faults.run({ seed: 1, steps: [slow, { every: '1s', times: 40, kill: 'leader', for: '700ms' }] });
-    return `in 40 elections, ${failures[0] === undefined ? 'no replica stops' : `a replica stops: ${failures[0]}`}`;
+    // If messages take about as long as the election timeout, two masters often stand for election at the same time.
+    const slow = { delay: 'every master', by: ['100ms', '250ms'], for: '40s' } as const;
+    await cluster.faults.run({ seed: 1, steps: [slow, { every: '1s', times: 40, kill: 'leader', for: '900ms' }] });
+    return `in 40 s of elections, ${failures[0] === undefined ? 'no replica stops' : `a replica stops: ${failures[0]}`}`;
   },
 
   async 'lost-event'(cluster: Cluster): Promise<string> {
