@@ -254,6 +254,10 @@ const besideTools = [
   "trap '' TERM INT\necho serving\nexec sleep 100\n",
 ].map((text) => below('tini -g --', script(text)));
 
+const ofJobs = ['(exit 3) & pid=$!\nwait $pid\nwait $pid\n', "trap '' INT\nsh -c 'kill -INT $$; exit 4'\n"].map(
+  (text) => script(text),
+);
+
 const plainInits = {
   tini: [
     words('tini node app.js a'),
@@ -291,7 +295,7 @@ export const fixedEntryPoints: readonly EntryPoint[] = [
     );
   }),
   ...shells.flatMap((shell) => judged(shell, shell, stopped(besideTools, 3))),
-  ...shells.flatMap((shell) => judged(shell, shell, [script('(exit 3) & pid=$!\nwait $pid\nwait $pid\n')])),
+  ...shells.flatMap((shell) => judged(shell, shell, ofJobs)),
   ...executions,
   { judge: 'execve', shell: 'dash', ...line('chmod +x entry && exec ./entry'), files: { entry: programs[0] } },
   ...judged('execve', 'dash', searches),

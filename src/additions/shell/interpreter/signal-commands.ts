@@ -14,7 +14,7 @@ export function handlerOf({
   machine,
 }: Pick<Shell, 'state' | 'machine'>): (signal: string) => SignalEffect | null {
   return (signal) => {
-    const trap = state.traps.get(signal);
+    const trap = state.traps.get(signal) ?? (state.ownProcess.ignored.has(signal) ? '' : undefined);
     const isUsual = trap === undefined && machine.programs !== undefined && !machine.tty;
     if (isUsual && signal === 'SIGQUIT' && !state.isDash) return 'ignoredByShell';
     const isDeferred = isUsual && signal === 'SIGINT';

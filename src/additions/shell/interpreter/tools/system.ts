@@ -86,7 +86,7 @@ function* printenv({ args, env: variables, stdout }: ToolCall): Task<number> {
 
 const argumentOptions =
   optionTable(`0,null a,arg-file= d,delimiter= E= e,eof=? I= i,replace=? L= l,max-lines=? n,max-args= o,open-tty P,max-procs=
-  p,interactive r,no-run-if-empty s,max-chars= t,verbose x,exit show-limits ownProcess-slot-var=`);
+  p,interactive r,no-run-if-empty s,max-chars= t,verbose x,exit show-limits`);
 
 function* xargs(call: ToolCall): Task<number> {
   const options = readOptions(call.args, argumentOptions, true);
