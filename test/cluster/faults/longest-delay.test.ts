@@ -9,8 +9,8 @@ const homes = new Map([['guest', 'a']]);
 const end = fc.constantFrom('*', 'a', 'b', ...paths);
 const rules = fc.array(fc.record({ from: end, to: end, delayMinMs: fc.nat(100) }));
 
-test('no message is delayed beyond the bound', () => {
-  fc.assert(
+test('no message is delayed beyond the bound', async () => {
+  await fc.assert(
     fc.property(rules, fc.constantFrom(...paths), fc.constantFrom(...paths), (all, from, to) => {
       const plane = new FaultPlane(new Random(1));
       plane.setRules(all.map((rule) => ({ ...rule, homes: Object.fromEntries(homes) })));

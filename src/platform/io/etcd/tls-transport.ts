@@ -8,8 +8,8 @@ import type { GrpcCommand, GrpcEvent } from '../../../runtime/ports/grpc-port.ts
 import { clearTimeout, setTimeout } from '../../../waiting/real-timers.ts';
 import { readByStream } from '../../nodejs/sockets/http1-servers.ts';
 import { organizationsOf } from '../crypto/organizations.ts';
-import { SilentServer } from '../http/silent-server.ts';
 import { listenAt } from '../sockets/listening.ts';
+import { SilentServer } from '../sockets/silent-server.ts';
 import { type ConnectionHandlers, GrpcServer, type ListenCommand, type Peer } from './grpc-server.ts';
 
 export function openGrpcServer(emit: (event: GrpcEvent) => void): Port<GrpcCommand> {

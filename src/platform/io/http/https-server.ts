@@ -8,7 +8,7 @@ import { Server } from 'node:net';
 import { readInPieces } from '../../nodejs/sockets/http2-servers.ts';
 import { streamsPerConnectionMax } from '../sockets/limits.ts';
 import { closeAfterAccepting, OpenSockets } from '../sockets/listening.ts';
-import { SilentServer } from './silent-server.ts';
+import { SilentServer } from '../sockets/silent-server.ts';
 
 /** In PEM. */
 export interface ServerCredentials {

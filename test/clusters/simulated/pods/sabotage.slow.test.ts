@@ -1,5 +1,5 @@
 /** Sabotages passing tests of a service, for each protocol and each kind of workload. */
-import { describe, expect, test } from 'vitest';
+import { describe, test } from 'vitest';
 import {
   applies,
   expectVerdict,
