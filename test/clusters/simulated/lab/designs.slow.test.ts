@@ -83,13 +83,10 @@ test('median latencies add up the link delays, and fault tolerance matches the n
     expect(Math.abs(other / far - 1)).toBeLessThan(0.1);
   }
   expect(report.rows().map(({ survives }) => survives)).toEqual([0, 1, 2, 1]);
-  // A write costs each follower the entry and its reply. The news of the commit is a third message, unless it travels
-  // with the next entry.
-  for (const [design, followers] of Object.entries({ one: 0, three: 2, five: 4, learner: 3 })) {
-    const { median } = rowOf(report, design).messagesPerWrite;
-    expect(median, design).toBeGreaterThanOrEqual(2 * followers);
-    expect(median, design).toBeLessThan(3 * followers + 1.5);
-  }
+  // A write costs each follower the entry, its reply, and about every other time the news of the commit, which
+  // otherwise travels with the next entry.
+  const messages = report.rows().map(({ messagesPerWrite }) => Math.round(messagesPerWrite.median / 2.5));
+  expect(messages).toEqual([0, 2, 4, 3]);
 });
 
 test('a slow disk or link moves only the columns that it concerns', async () => {
