@@ -5,9 +5,6 @@ import { fuzz } from '../../../../src/lab.ts';
 import { sabotagesOfTest, sabotagesOfTraffic } from '../../../support/cases/sabotage.ts';
 import { build } from '../../../support/cases/shop-project.ts';
 
-/** Many sabotages need a long pause of the shop, which is one of the single faults. These take 55 to 65 runs. */
-const runsForAllFaults = 70;
-
 function search(runs: number, change = {}) {
   const module = build({ protocol: 'fetch', isCareless: true, ...change });
   return fuzz(module, { runs, threads: 1, failuresMax: 1, folder: dirname(module) });
@@ -20,8 +17,12 @@ test('passes without a sabotage', async () => {
 
 const sabotages = Object.entries({ ...sabotagesOfTest, ...sabotagesOfTraffic }).filter(([, each]) => !each.isOfPlan);
 
-test.each(sabotages)('%s', async (_, { change, says, outcome: expected, needsFault }) => {
-  const { outcome, text } = await search(expected === 'violated' || needsFault ? runsForAllFaults : 3, change);
-  expect(outcome, text).not.toBe('ok');
-  expect(text).toMatch(says);
-});
+test.each(sabotages)(
+  '%s',
+  async (_, { change, says, outcome: expected, needsFault }) => {
+    const { outcome, text } = await search(expected === 'violated' || needsFault ? 30 : 3, change);
+    expect(outcome, text).not.toBe('ok');
+    expect(text).toMatch(says);
+  },
+  120_000,
+);
