@@ -79,6 +79,16 @@ test('the runs that a search says are left try all single faults', () => {
   expect(untriedOf(search({}, { runs: 10 + early.runsLeft - 5 }))).not.toEqual([]);
 });
 
+test('the first long pause of a pod is that of every pod, with any seed', () => {
+  const everyPod = placeOf('pod', 'every pod', { members: ['pod/app', 'pod/db'] });
+  const placesOf = () => [...service.filter(({ type }) => type === 'pod'), everyPod];
+  const isLongPause = ({ fault, duration, runs }) => fault === 'pause' && duration !== 'brief' && runs > 0;
+  for (let seed = 1; seed <= 10; seed += 1) {
+    const { singleFaults } = search({}, { runs: 10, placesOf, seed });
+    expect(singleFaults.filter(isLongPause).map(({ place }) => place)).toEqual(['every pod']);
+  }
+});
+
 test('no single fault is repeated while another is untried', () => {
   const { singleFaults } = search({}, { runs: 25 });
   expect(new Set(singleFaults.map(({ runs }) => runs))).toEqual(new Set([0, 1]));

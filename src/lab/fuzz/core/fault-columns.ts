@@ -82,6 +82,14 @@ export const holding: Column = {
   actions: ({ forMs }) => [hold(forMs)],
 };
 
+export const pausing: Column = {
+  name: 'pause',
+  at: members,
+  outlasts: 'all timeouts',
+  endsLeases: true,
+  actions: ({ place, forMs }) => [{ pause: place.members, ...lasting(forMs) }],
+};
+
 export const duplicating: Column = {
   name: 'duplicate',
   at: ['tell'],
@@ -180,13 +188,7 @@ const memberColumns: readonly Column[] = [
     outlasts: 'all timeouts',
     actions: ({ place, forMs }) => [{ kill: place.members, ...lasting(forMs) }],
   },
-  {
-    name: 'pause',
-    at: members,
-    outlasts: 'all timeouts',
-    endsLeases: true,
-    actions: ({ place, forMs }) => [{ pause: place.members, ...lasting(forMs) }],
-  },
+  pausing,
   {
     name: 'isolate',
     at: members,

@@ -4,7 +4,7 @@
  */
 
 import type { Random } from '../../../base/random.ts';
-import { holding, routineFaults } from './fault-columns.ts';
+import { holding, pausing, routineFaults } from './fault-columns.ts';
 import { isSingle, type Row, runsOf } from './fault-table.ts';
 import { isFromOutside, isRequest, roleOf } from './places.ts';
 
@@ -29,6 +29,7 @@ export class RowOrder {
     const equals = rows.filter((row) => levelOf(row) === levelOf(due) && groupOf(row) === groupOf(due));
     const [first = due, ...rest] = sortedBy(random.shuffle(equals), (row) => [
       ...keysOf(row).map(turnsOf),
+      Number(!isLongPauseOfAll(row)),
       Number(isFromOutside(row.place)) + Number(row.place.isRead),
       row.rank,
     ]);
@@ -73,6 +74,14 @@ function canShare(row: Row): boolean {
   const { place, column, timeoutMs, tally } = row;
   const isIndependent = timeoutMs === 0 || (column === holding && place.type === 'socket');
   return tally.tries === 0 && isSingle(row) && column.pattern === undefined && isIndependent && !isNewRoutine(row);
+}
+
+/**
+ * Long faults cannot share a run, so a search would need many turns to pause each pod. What a pause does to a pod's own
+ * code, such as firing its timers late, also shows if all are paused at once, so that row comes first.
+ */
+function isLongPauseOfAll({ place, column, timeoutMs }: Row): boolean {
+  return column === pausing && timeoutMs > 0 && place.members.length > 1;
 }
 
 function groupOf({ place, column, timeoutMs }: Row): string {
