@@ -47,7 +47,7 @@ interface FaultSources extends PodFaultSources, MemberFaultSources {
   readonly planned: () => readonly HealableFault[];
 }
 
-/** The methods of `Faults` that only read. */
+/** The methods of `Faults` that neither begin nor end a fault. */
 export type FaultView = Pick<
   Faults,
   | 'rules'
@@ -62,6 +62,7 @@ export type FaultView = Pick<
   | 'refusesWrites'
   | 'stopsClients'
   | 'isClusterPaused'
+  | 'noteDelays'
   | 'lastArrivalMs'
 >;
 

@@ -76,6 +76,7 @@ async function runSubject(subject: TrialSubject, trial: TrialPlan, observer: Tri
   const cluster = await (seed === null
     ? Cluster.start(subject.cluster)
     : Cluster.startOn(nodePlatform, { ...subject.cluster, simulated: { seed } }, { inspector }));
+  interceptor.onDelay = (delayMs) => cluster.inspection.faults.noteDelays(delayMs);
   const flooded = new AbortController();
   // Stopping the cluster rejects the calls that the test left pending, so keep catching its errors until after that.
   const release = followScopes();

@@ -16,6 +16,8 @@ import { messageChanges } from './trial.ts';
 export class MessageInterceptor implements Inspector {
   /** Is called with each message, before it is sent. */
   onMessage: (message: SentMessage) => void = () => {};
+  /** Is called when a change delays a message. */
+  onDelay: (delayMs: number) => void = () => {};
   readonly #changes: ReadonlyMap<number, MessageChange>;
   readonly #delays: DelayPlayer | null;
   readonly #moments: ReadonlyMap<number, number>;
@@ -35,7 +37,10 @@ export class MessageInterceptor implements Inspector {
     const change = this.#changes.get(number);
     if (change === undefined) return planned;
     if ('lose' in change) return { ...planned, copies: 0 };
-    if ('late' in change) return { ...planned, delayMs: planned.delayMs + change.byMs };
+    if ('late' in change) {
+      this.onDelay(change.byMs);
+      return { ...planned, delayMs: planned.delayMs + change.byMs };
+    }
     this.#hurried.add(`${thread} ${peer}`);
     // Only messages without a reply can overtake others of the same sender.
     return { copies: 1, delayMs: 0, reorder: envelope[0] === operation.tell };

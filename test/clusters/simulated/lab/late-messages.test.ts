@@ -1,8 +1,10 @@
 /** A message that a fault has delayed beyond the end of the load still arrives before the last `check`. */
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { Cluster } from '../../../../src/index.ts';
-import { stress } from '../../../../src/lab.ts';
+import { replay, stress } from '../../../../src/lab.ts';
+import { temporaryProject } from '../../../platform/io/user-modules/projects.ts';
 
 const inbox = new URL('inbox-actor.ts', import.meta.url);
 const bare = { kubernetes: false, masters: 1, seconds: 2, simulated: { seed: 1 } } as const;
@@ -59,6 +61,26 @@ describe.for(Object.entries(faultsOfTell))('a delay by a %s', ([, faultsOf]) => 
 test('a tell that is an hour late counts as lost', async () => {
   const { outcome, text } = await withOneTell(faultsOfTell.request(3_600_000), [0]);
   expect(outcome, text).toBe('ok');
+});
+
+test('a replay in which the tell is 30 s late shows its effect', async () => {
+  const folder = temporaryProject({
+    'test.mjs': `import assert from 'node:assert/strict';
+      let calls = 0;
+      export default {
+        setup: (cluster) => Promise.all(['a', 'b'].map((name) => cluster.spawn(name, new URL('${inbox}')))),
+        workloads: [
+          { clients: 1, rate: 10, run: ({ cluster }) => cluster.actor('a').ask(++calls === 6 ? 'send' : 'count', 'b') },
+        ],
+        check: async (cluster) => assert.equal(await cluster.actor('b').ask('count'), 0, 'the tell has arrived'),
+      };`,
+  });
+  const failureFile = join(folder, 'failure.json');
+  await stress({ ...bare, module: join(folder, 'test.mjs'), failureFile });
+  using run = await replay(failureFile);
+  const tell = run.before(run.violation).messages.find(({ type }) => type === 'tell note');
+  const { verdict } = await run.change({ late: tell.number, byMs: 30_000 });
+  expect(verdict.text).toMatch(/^VIOLATED.*the tell has arrived[^]*The check had passed at an earlier call/);
 });
 
 const slowClient = { at: '450ms', delay: 'client-0', by: '4s', for: '100ms' };
