@@ -280,6 +280,7 @@ stage_counts() {
 stage_bugs() {
   need_programs
   need_published
+  reads_record benchmarks/user-bugs.tsv
   # The runs of a seed can differ between releases of Node.js, for example with their `fetch`. Record them again then.
   step env USER_BUGS_BASELINE=no USER_BUGS_RECORD=check npm run bench -- user-bugs \
     $(basename --suffix .fixed.mjs benchmarks/user-bugs/*.fixed.mjs | this_part)

@@ -96,10 +96,14 @@ tests() {
 # reads_tests FIND_ARGUMENT...: says that a step reads or runs these test files, although no command names them.
 reads_tests() { :; }
 
+# reads_record FILE: says that a step of a stage in `code_stages` reads this record of a benchmark.
+reads_record() { :; }
+
 # commands_of STAGE: prints the commands of a stage and the npm scripts that they run, without running anything.
 commands_of() (
   for each in need_programs need_peers need_copy need_commit need; do eval "$each() { :; }"; done
   reads_tests() { test_files "$@"; }
+  reads_record() { echo "$1"; }
   step_with_network() {
     echo "$@"
     if [[ "$*" =~ npm\ run\ ([^ ]+) ]]; then grep --fixed-strings "\"${BASH_REMATCH[1]}\":" package.json | tr '"' ' '; fi

@@ -100,6 +100,14 @@ describe.runIf(has('linux'))('the release check', () => {
     expect(run(['all'])).toMatchObject({ status: 0, ran: all });
   });
 
+  test("a benchmark's record outdates the stages that read it or Markdown", () => {
+    write('.ci/stages.sh', `${stages}code_stages=(long judge); stage_judge() { reads_record benchmarks/a.tsv; obey; }`);
+    mkdirSync(join(folder, 'benchmarks'));
+    run(['all']);
+    write('benchmarks/a.tsv', 'one');
+    expect(run(['all'])).toMatchObject({ status: 0, ran: ['quick', 'judge'] });
+  });
+
   test('a stage whose commands cannot be listed ends the check', () => {
     write('.ci/stages.sh', `${stages}stage_judge() { false; obey; }`);
     expect(run(['all'])).toMatchObject({ status: 2, ran: [], stderr: expect.stringContaining('judge: FAILED') });
