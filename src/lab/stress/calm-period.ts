@@ -88,6 +88,7 @@ class CalmPeriod {
     const stalls = isStuck || this.#isOver() ? [] : await load.recover(evidence.requestsMin);
     const haveFired = (): boolean => !timers.some((each) => timeouts?.pending.has(each) && each.isAwaited());
     if (stalls.length === 0) await poll(this.#cluster, haveFired, (is) => is || this.#isOver(), maxWaitMs, 200);
+    if (stalls.length === 0) await this.#awaitDelayedMessages();
     const last = hasPods && !isStuck ? await this.#awaitPods(isWell, true) : first;
     if (last !== null && !this.#isOver()) crashes.giveUp(last.manifests.pods, beganMs + log.recoveryMs);
     if (this.#isOver() || !hasPods) return stalls;

@@ -63,14 +63,18 @@ test('a tell that is an hour late counts as lost', async () => {
   expect(outcome, text).toBe('ok');
 });
 
-test('a replay in which the tell is 30 s late shows its effect', async () => {
+// The load has 20 calls.
+test.for([
+  ['load', 6],
+  ['recovery', 21],
+])('a replay in which a tell of the %s is 30 s late shows its effect', async ([, call]) => {
   const folder = temporaryProject({
     'test.mjs': `import assert from 'node:assert/strict';
       let calls = 0;
       export default {
         setup: (cluster) => Promise.all(['a', 'b'].map((name) => cluster.spawn(name, new URL('${inbox}')))),
         workloads: [
-          { clients: 1, rate: 10, run: ({ cluster }) => cluster.actor('a').ask(++calls === 6 ? 'send' : 'count', 'b') },
+          { clients: 1, rate: 10, run: ({ cluster }) => cluster.actor('a').ask(++calls === ${call} ? 'send' : 'count', 'b') },
         ],
         check: async (cluster) => assert.equal(await cluster.actor('b').ask('count'), 0, 'the tell has arrived'),
       };`,
