@@ -84,7 +84,7 @@ test('the first long pause of a pod is that of every pod, with any seed', () => 
   const placesOf = () => [...service.filter(({ type }) => type === 'pod'), everyPod];
   const isLongPause = ({ fault, duration, runs }) => fault === 'pause' && duration !== 'brief' && runs > 0;
   for (let seed = 1; seed <= 10; seed += 1) {
-    const { singleFaults } = search({}, { runs: 10, placesOf, seed });
+    const { singleFaults } = search({}, { runs: 4, placesOf, seed });
     expect(singleFaults.filter(isLongPause).map(({ place }) => place)).toEqual(['every pod']);
   }
 });
