@@ -87,8 +87,6 @@ export const pausing: Column = {
   at: members,
   outlasts: 'all timeouts',
   endsLeases: true,
-  // As with the other pauses, the member goes on afterwards with what it believed before.
-  weight: 2,
   actions: ({ place, forMs }) => [{ pause: place.members, ...lasting(forMs) }],
 };
 

@@ -4,14 +4,22 @@
  */
 
 import type { Random } from '../../../base/random.ts';
-import { holding, pausing, routineFaults } from './fault-columns.ts';
+import { type Column, holding, pausing, routineFaults } from './fault-columns.ts';
 import { isSingle, type Row, runsOf } from './fault-table.ts';
 import { isFromOutside, isRequest, roleOf } from './places.ts';
+
+/** Rows that share their turns. */
+type Group = Pick<Column, 'name' | 'weight'>;
 
 /** The most untried rows that share a run. */
 const sharedMax = 4;
 /** Brief faults of members seldom reveal more than faults at their requests, so they all share one group's turns. */
-const ofMembers = { group: 'members', weight: 3 };
+const ofMembers = { name: 'members', weight: 3 };
+/**
+ * Long faults cannot share a run, so a search needs many turns to pause each pod. What a pause does to a pod's own
+ * code, such as firing its timers late, also shows if all are paused at once, so that row has a turn of its own.
+ */
+const ofAllPaused = { name: 'all paused', weight: 2 };
 
 export class RowOrder {
   /** How often each group was taken, each column in it, and each role in that. */
@@ -23,20 +31,19 @@ export class RowOrder {
    */
   take(rows: readonly Row[], random: Random): readonly Row[] {
     const turnsOf = (key: string): number => this.#turns.get(key) ?? 0;
-    const weightOf = (row: Row): number => (groupOf(row) === ofMembers.group ? ofMembers : row.column).weight ?? 1;
-    const [due] = sortedBy(rows, (row) => [levelOf(row), (turnsOf(groupOf(row)) + 1) / weightOf(row)]);
+    const dueAt = ({ name, weight = 1 }: Group): number => (turnsOf(name) + 1) / weight;
+    const [due] = sortedBy(rows, (row) => [levelOf(row), dueAt(groupOf(row))]);
     if (due === undefined) return [];
-    const equals = rows.filter((row) => levelOf(row) === levelOf(due) && groupOf(row) === groupOf(due));
+    const equals = rows.filter((row) => levelOf(row) === levelOf(due) && groupOf(row).name === groupOf(due).name);
     const [first = due, ...rest] = sortedBy(random.shuffle(equals), (row) => [
       ...keysOf(row).map(turnsOf),
-      Number(!isLongPauseOfAll(row)),
       Number(isFromOutside(row.place)) + Number(row.place.isRead),
       row.rank,
     ]);
     const isLike = ({ timeoutMs, shownBy }: Row): boolean => timeoutMs === first.timeoutMs && shownBy === first.shownBy;
     const sharing = canShare(first) ? rest.filter((row) => canShare(row) && isLike(row)) : [];
     const taken = [first, ...sharing].slice(0, sharedMax);
-    for (const key of [groupOf(first), ...taken.flatMap(keysOf)]) this.#turns.set(key, turnsOf(key) + 1);
+    for (const key of [groupOf(first).name, ...taken.flatMap(keysOf)]) this.#turns.set(key, turnsOf(key) + 1);
     for (const { tally } of taken) tally.tries += 1;
     return taken;
   }
@@ -56,7 +63,7 @@ function isNewRoutine(row: Row): boolean {
 /** Returns about how many runs would try the single faults that still have a try to come. */
 export function runsFor(rows: readonly Row[]): number {
   const left = rows.filter((row) => levelOf(row) === 0);
-  const shared = Map.groupBy(left.filter(canShare), (row) => `${groupOf(row)} ${row.timeoutMs}`).values();
+  const shared = Map.groupBy(left.filter(canShare), (row) => `${groupOf(row).name} ${row.timeoutMs}`).values();
   const alone = left.filter((row) => !canShare(row)).length;
   return [...shared].reduce((sum, { length }) => sum + Math.ceil(length / sharedMax), alone);
 }
@@ -76,21 +83,13 @@ function canShare(row: Row): boolean {
   return tally.tries === 0 && isSingle(row) && column.pattern === undefined && isIndependent && !isNewRoutine(row);
 }
 
-/**
- * Long faults cannot share a run, so a search would need many turns to pause each pod. What a pause does to a pod's own
- * code, such as firing its timers late, also shows if all are paused at once, so that row comes first.
- */
-function isLongPauseOfAll({ place, column, timeoutMs }: Row): boolean {
-  return column === pausing && timeoutMs > 0 && place.members.length > 1;
-}
-
-function groupOf({ place, column, timeoutMs }: Row): string {
-  if (timeoutMs > 0) return `long ${column.name}`;
-  return isRequest(place) || place.type === 'watcher' ? column.name : ofMembers.group;
+function groupOf({ place, column, timeoutMs }: Row): Group {
+  if (timeoutMs === 0) return isRequest(place) || place.type === 'watcher' ? column : ofMembers;
+  return column === pausing && place.members.length > 1 ? ofAllPaused : { ...column, name: `long ${column.name}` };
 }
 
 function keysOf(row: Row): readonly string[] {
-  const column = `${groupOf(row)}/${row.column.name}`;
+  const column = `${groupOf(row).name}/${row.column.name}`;
   return [column, `${column}/${roleOf(row.place.name)}`];
 }
 
