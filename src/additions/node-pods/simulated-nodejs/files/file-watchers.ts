@@ -1,17 +1,21 @@
 /** `fs.watch` and `fs.watchFile` of a simulated process. Both poll, which costs no real time. */
 import { EventEmitter } from 'node:events';
 import type fs from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { basename, join, matchesGlob, resolve } from 'node:path';
 import { isWithin } from '../../../../platform/nodejs/project-paths.ts';
 import type { Callback } from '../../../../platform/nodejs/scopes/timer-functions.ts';
-import { checkArguments, refuseCallback } from './fs-checks.ts';
+import { checkArguments, checkIgnored, refuseCallback } from './fs-checks.ts';
 import { absentStats, encoded, pathOf } from './fs-values.ts';
 
+type NamePattern = string | RegExp | ((name: string) => boolean);
+
 interface WatchOptions {
+  readonly ignore?: NamePattern | readonly NamePattern[] | null;
   readonly interval?: number;
   readonly persistent?: boolean;
   readonly recursive?: boolean;
   readonly signal?: AbortSignal;
+  readonly throwIfNoEntry?: boolean;
 }
 
 const watchIntervalMs = 50;
@@ -65,8 +69,11 @@ export function watchFunctions(own: typeof fs, beforeRemoval: Set<(path: string)
 
   /** As with inotify, a watch stays with the file or folder that its path first led to, and ends with that. */
   function watch(given: unknown, ...rest: unknown[]): Watcher {
-    const { recursive = false, ...options } = optionsIn(rest);
-    const watched = own.statSync(given as string);
+    const { recursive = false, throwIfNoEntry = true, ignore, ...options } = optionsIn(rest);
+    checkIgnored(ignore);
+    const ignored = [ignore ?? []].flat();
+    const watched = own.statSync(given as string, { throwIfNoEntry });
+    if (watched === undefined) return new Watcher(() => {}, { interval: watchIntervalMs, persistent: false }, null);
     const path = own.realpathSync(pathOf(given));
     const title = basename(pathOf(given));
     const scan = (): ReadonlyMap<string, Partial<fs.Stats>> => {
@@ -75,8 +82,10 @@ export function watchFunctions(own: typeof fs, beforeRemoval: Set<(path: string)
     };
     let last = scan();
     let isGone = false;
-    const announce = (event: string, name: string): void =>
-      void setImmediate(() => watcher.isClosed || watcher.emit('change', event, encoded(name, rest[0])));
+    const announce = (event: string, name: string): void => {
+      if (ignored.some((pattern) => matches(name, pattern))) return;
+      setImmediate(() => watcher.isClosed || watcher.emit('change', event, encoded(name, rest[0])));
+    };
     const poll = (): void => {
       if (isGone) return;
       const before = last;
@@ -125,4 +134,10 @@ export function watchFunctions(own: typeof fs, beforeRemoval: Set<(path: string)
   }
 
   return { watch, watchFile, unwatchFile };
+}
+
+/** A glob without a slash matches in every folder. */
+function matches(name: string, pattern: NamePattern): boolean {
+  if (typeof pattern === 'string') return matchesGlob(pattern.includes('/') ? name : basename(name), pattern);
+  return typeof pattern === 'function' ? pattern(name) : pattern.test(name);
 }

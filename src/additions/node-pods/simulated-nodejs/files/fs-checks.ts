@@ -43,6 +43,11 @@ export function refuseCallback(name: string, args: readonly unknown[]): void {
   );
 }
 
+/** Throws what `watch` would throw for its option `ignore`. */
+export function checkIgnored(ignore: unknown): void {
+  dryRun('watch', [nowhere, { ignore }]);
+}
+
 function withoutOperands(name: string, args: readonly unknown[]): unknown[] {
   const isOfDescriptor = takesOnlyDescriptor.test(name);
   return args.map((given, index) => {

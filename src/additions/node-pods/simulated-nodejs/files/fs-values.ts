@@ -2,7 +2,7 @@
  * Parses the arguments, and builds the results and errors, of the `node:fs` that the program of a pod gets in a
  * simulation.
  */
-import fs, { type Dirent, type Stats } from 'node:fs';
+import fs, { type BigIntStats, type Dirent, type Stats } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { getSystemErrorMap, inspect, types } from 'node:util';
 import { errorNumber } from '../../../../platform/nodejs/sockets/socket-handles.ts';
@@ -27,6 +27,12 @@ export interface FsOptions {
 const { S_IFREG, S_IFDIR, S_IFLNK } = fs.constants;
 const typeBits = { file: S_IFREG, folder: S_IFDIR, link: S_IFLNK };
 const entryTypes = { file: 1, folder: 2, link: 3 };
+const timeNames = ['atime', 'mtime', 'ctime', 'birthtime'] as const;
+/** The getters of `Stats` for these instants need fields that only Node.js can set. */
+const statsPrototype: Stats = Object.create(
+  fs.Stats.prototype,
+  Object.fromEntries(timeNames.map((time) => [`${time}Instant`, { get: instantGetter(time) }])),
+);
 let descriptions: ReturnType<typeof getSystemErrorMap> | undefined;
 
 export function optionsOf(given: unknown): FsOptions {
@@ -130,21 +136,20 @@ export function statsOf(node: Inode, { bigint }: FsOptions): Stats {
   };
   for (const [time, atMs] of Object.entries(times)) {
     Object.assign(stats, { [time]: new Date(atMs), [`${time}Ms`]: convert(atMs) });
-    if (bigint) stats[`${time}Ns`] = BigInt(Math.floor(atMs * 1_000)) * 1_000n;
+    if (bigint) stats[`${time}Ns`] = nanosecondsOf(atMs);
   }
   // The methods compute with numbers.
-  const methods = Object.assign(Object.create(fs.Stats.prototype), { mode });
+  const methods = Object.assign(Object.create(statsPrototype), { mode });
   for (const name in methods) if (name.startsWith('is')) methods[name] = methods[name].bind(methods);
   return Object.setPrototypeOf(stats, methods);
 }
 
 /** What `watchFile` reports for a file that does not exist. */
 export function absentStats(): Stats {
-  const stats = Object.create(fs.Stats.prototype);
+  const stats = Object.create(statsPrototype);
   for (const name of ['dev', 'mode', 'nlink', 'uid', 'gid', 'rdev', 'blksize', 'ino', 'size', 'blocks'])
     stats[name] = 0;
-  for (const time of ['atime', 'mtime', 'ctime', 'birthtime'])
-    Object.assign(stats, { [`${time}Ms`]: 0, [time]: new Date(0) });
+  for (const time of timeNames) Object.assign(stats, { [`${time}Ms`]: 0, [time]: new Date(0) });
   return stats;
 }
 
@@ -164,6 +169,16 @@ export function fsError(code: string, syscall: string, paths: readonly string[])
 export function directoryError(path: string): Error {
   const error = new Error(`Path is a directory: rm returned EISDIR (is a directory) ${path}`);
   return Object.assign(error, { name: 'SystemError', code: 'ERR_FS_EISDIR', syscall: 'rm', path });
+}
+
+function instantGetter(time: (typeof timeNames)[number]): (this: Stats | BigIntStats) => Temporal.Instant {
+  return function () {
+    return new Temporal.Instant('atimeNs' in this ? this[`${time}Ns`] : nanosecondsOf(this[`${time}Ms`]));
+  };
+}
+
+function nanosecondsOf(atMs: number): bigint {
+  return BigInt(Math.floor(atMs * 1_000)) * 1_000n;
 }
 
 function invalidArgument(name: string, classes: string, given: unknown): TypeError {

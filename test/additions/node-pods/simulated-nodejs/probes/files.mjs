@@ -222,6 +222,19 @@ export default {
     fs.unwatchFile(at('missing'));
     return [stats.ino, stats.isFile()];
   },
+  async 'watch with names to ignore'() {
+    const ignore = ['*.log', /\.tmp$/, (name) => name === 'c'];
+    const watcher = fs.watch(join(file('ignoring/old'), '..'), { ignore });
+    for (const name of ['a.log', 'b.tmp', 'c', 'd']) file(`ignoring/${name}`);
+    return once(watcher, 'change').finally(() => watcher.close());
+  },
+  'watch with a wrong pattern': () => codeOf(() => fs.watch(at(''), { ignore: [''] })),
+  'watch of a missing file that is allowed': () => fs.watch(at('missing'), { throwIfNoEntry: false }).close(),
+  'times as instants'() {
+    fs.utimesSync(file('timed'), 1.5, 2.25);
+    const timesOf = ({ atimeInstant, mtimeInstant }) => [atimeInstant, mtimeInstant].map(String);
+    return [false, true].map((bigint) => timesOf(fs.statSync(at('timed'), { bigint })));
+  },
   async 'watch of a short-lived file'() {
     const changed = once(fs.watch(join(file('brief/kept'), '..')), 'change');
     fs.unlinkSync(file('brief/gone'));
