@@ -1,7 +1,7 @@
 /** `fs.watch` and `fs.watchFile` of a simulated process. Both poll, which costs no real time. */
 import { EventEmitter } from 'node:events';
 import type fs from 'node:fs';
-import { basename, join, matchesGlob, resolve } from 'node:path';
+import { basename, dirname, join, matchesGlob, resolve } from 'node:path';
 import { isWithin } from '../../../../platform/nodejs/project-paths.ts';
 import type { Callback } from '../../../../platform/nodejs/scopes/timer-functions.ts';
 import { checkArguments, checkIgnored, refuseCallback } from './fs-checks.ts';
@@ -73,7 +73,7 @@ export function watchFunctions(own: typeof fs, beforeRemoval: Set<(path: string)
     checkIgnored(ignore);
     const ignored = [ignore ?? []].flat();
     const watched = own.statSync(given as string, { throwIfNoEntry });
-    if (watched === undefined) return new Watcher(() => {}, { interval: watchIntervalMs, persistent: false }, null);
+    if (watched === undefined) return new Watcher(() => {}, { signal: AbortSignal.abort() }, null);
     const path = own.realpathSync(pathOf(given));
     const title = basename(pathOf(given));
     const scan = (): ReadonlyMap<string, Partial<fs.Stats>> => {
@@ -83,7 +83,7 @@ export function watchFunctions(own: typeof fs, beforeRemoval: Set<(path: string)
     let last = scan();
     let isGone = false;
     const announce = (event: string, name: string): void => {
-      if (ignored.some((pattern) => matches(name, pattern))) return;
+      if (isIgnored(name, ignored)) return;
       setImmediate(() => watcher.isClosed || watcher.emit('change', event, encoded(name, rest[0])));
     };
     const poll = (): void => {
@@ -134,6 +134,11 @@ export function watchFunctions(own: typeof fs, beforeRemoval: Set<(path: string)
   }
 
   return { watch, watchFile, unwatchFile };
+}
+
+/** What is in an ignored folder is ignored too. */
+function isIgnored(name: string, patterns: readonly NamePattern[]): boolean {
+  return name !== '.' && (patterns.some((pattern) => matches(name, pattern)) || isIgnored(dirname(name), patterns));
 }
 
 /** A glob without a slash matches in every folder. */

@@ -45,7 +45,8 @@ export function refuseCallback(name: string, args: readonly unknown[]): void {
 
 /** Throws what `watch` would throw for its option `ignore`. */
 export function checkIgnored(ignore: unknown): void {
-  dryRun('watch', [nowhere, { ignore }]);
+  // On Linux, only a recursive watch fails before it takes an inotify instance.
+  if (ignore !== undefined) dryRun('watch', [nowhere, { ignore, recursive: true }]);
 }
 
 function withoutOperands(name: string, args: readonly unknown[]): unknown[] {

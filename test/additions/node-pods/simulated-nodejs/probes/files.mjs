@@ -223,7 +223,7 @@ export default {
     return [stats.ino, stats.isFile()];
   },
   async 'watch with names to ignore'() {
-    const ignore = ['*.log', /\.tmp$/, (name) => name === 'c'];
+    const ignore = ['*.log', /\.tmp$/, (name) => name === 'c', 'old', 'ignoring'];
     const watcher = fs.watch(join(file('ignoring/old'), '..'), { ignore });
     for (const name of ['a.log', 'b.tmp', 'c', 'd']) file(`ignoring/${name}`);
     return once(watcher, 'change').finally(() => watcher.close());

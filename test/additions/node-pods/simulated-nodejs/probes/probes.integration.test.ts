@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Cluster } from '../../../../../src/index.ts';
 import { temporaryProject } from '../../../../platform/io/user-modules/projects.ts';
+import { has } from '../../../../support/needs.ts';
 import { podLog } from '../../../../support/pod-log.ts';
 import ends from './ends.mjs';
 
@@ -76,6 +77,12 @@ test.each(programs.map((program) => [program]))('%j does the same in simulation,
   expect(simulated).toEqual(expected);
   expect((await inSimulation(program)).hash).toBe(hash);
   expect(warn.mock.calls.filter(([, type]) => type === 'SimulationWarning')).toEqual([]);
+});
+
+test('a watch ignores what is in an ignored folder, as Node.js does on Linux', async () => {
+  const expected = { exitCode: 0, lines: ['z'] };
+  if (has('linux')) expect(await onNode(['ignored-folder.mjs'])).toEqual(expected);
+  expect(await inSimulation(['ignored-folder.mjs'])).toMatchObject(expected);
 });
 
 test('the pings of HTTP/2 carry the simulated time', async () => {
