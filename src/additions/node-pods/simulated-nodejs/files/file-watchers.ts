@@ -62,11 +62,6 @@ class Watcher extends EventEmitter {
 
 /** `beforeRemoval` gets a function for each watch, so that a file is seen even if it is gone before the next poll. */
 export function watchFunctions(own: typeof fs, beforeRemoval: Set<(path: string) => void>): object {
-  const polled = new Map<string, Watcher>();
-  const statsOf = (path: string): Partial<fs.Stats> => own.statSync(path, { throwIfNoEntry: false }) ?? absentStats();
-  const versionOf = ({ ino, size, mtimeMs }: Partial<fs.Stats>): string => [ino, size, mtimeMs].join();
-  const optionsIn = ([first]: unknown[]): WatchOptions => (typeof first === 'object' ? { ...first } : {});
-
   /** As with inotify, a watch stays with the file or folder that its path first led to, and ends with that. */
   function watch(given: unknown, ...rest: unknown[]): Watcher {
     const { recursive = false, throwIfNoEntry = true, ignore, ...options } = optionsIn(rest);
@@ -89,7 +84,7 @@ export function watchFunctions(own: typeof fs, beforeRemoval: Set<(path: string)
     const poll = (): void => {
       if (isGone) return;
       const before = last;
-      isGone = statsOf(path).ino !== watched.ino;
+      isGone = statsOf(own, path).ino !== watched.ino;
       last = isGone ? new Map() : scan();
       if (isGone && !watched.isDirectory()) announce('change', title);
       for (const name of new Set([...before.keys(), ...last.keys()])) {
@@ -105,16 +100,22 @@ export function watchFunctions(own: typeof fs, beforeRemoval: Set<(path: string)
     return watcher.once('close', () => beforeRemoval.delete(pollIfInside));
   }
 
+  return { watch, ...watchFileFunctions(own) };
+}
+
+function watchFileFunctions(own: typeof fs): object {
+  const polled = new Map<string, Watcher>();
+
   function watchFile(given: unknown, ...rest: unknown[]): Watcher {
     checkArguments('stat', [given]);
     const path = pathOf(given);
     if (!rest.some((each) => typeof each === 'function')) refuseCallback('stat', [path]);
-    let last = statsOf(path);
+    let last = statsOf(own, path);
     // Node.js reports once that the file is missing.
     let isDue = last.ino === 0;
     const poll = (): void => {
       const before = last;
-      last = statsOf(path);
+      last = statsOf(own, path);
       const hasChanged = isDue || versionOf(last) !== versionOf(before);
       isDue = false;
       if (hasChanged) watcher.emit('change', last, before);
@@ -133,7 +134,19 @@ export function watchFunctions(own: typeof fs, beforeRemoval: Set<(path: string)
     polled.delete(pathOf(given));
   }
 
-  return { watch, watchFile, unwatchFile };
+  return { watchFile, unwatchFile };
+}
+
+function statsOf(own: typeof fs, path: string): Partial<fs.Stats> {
+  return own.statSync(path, { throwIfNoEntry: false }) ?? absentStats();
+}
+
+function versionOf({ ino, size, mtimeMs }: Partial<fs.Stats>): string {
+  return [ino, size, mtimeMs].join();
+}
+
+function optionsIn([first]: readonly unknown[]): WatchOptions {
+  return typeof first === 'object' ? { ...first } : {};
 }
 
 /** What is in an ignored folder is ignored too. */
