@@ -4,6 +4,13 @@ import { resolve } from 'node:path';
 import { envOf, volumeAt } from '../services/things-test.mjs';
 
 const published = resolve(process.env.PUBLISHED);
+// In a Deployment's template, this path would change the names of its pods, and with their order the runs of a search.
+const packages = {
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  metadata: { name: 'packages' },
+  data: { PUBLISHED: published },
+};
 
 export async function call(method, url) {
   const response = await fetch(url, { method, headers: { connection: 'close' }, signal: AbortSignal.timeout(10_000) });
@@ -30,7 +37,8 @@ export function serviceTest(service, hasBug, roles, schema) {
         await cluster.apply(databaseManifests(schema));
         await cluster.waitFor('pod/db-0', 'Ready');
       }
-      await cluster.apply(Object.entries(roles).flatMap(([name, role]) => roleManifests(name, role, hasBug)));
+      const manifests = Object.entries(roles).flatMap(([name, role]) => roleManifests(name, role, hasBug));
+      await cluster.apply([packages, ...manifests]);
       for (const [name, { kind }] of Object.entries(roles))
         await cluster.waitFor(
           `${kind.toLowerCase()}/${name}`,
@@ -55,12 +63,13 @@ function workloadOf(kind, name, pod, spec) {
 
 function roleManifests(name, { kind, replicas, hasPort = true }, hasBug) {
   const isStateful = kind === 'StatefulSet';
-  const env = envOf({ ROLE: name, BUG: hasBug, PUBLISHED: published });
+  const env = envOf({ ROLE: name, BUG: hasBug });
+  const envFrom = [{ configMapRef: { name: packages.metadata.name } }];
   const probe = hasPort && { readinessProbe: { tcpSocket: { port: 80 }, periodSeconds: 1 } };
   const spec = { replicas, ...(isStateful && { serviceName: name, podManagementPolicy: 'Parallel' }) };
   return [
     ...(hasPort ? [serviceOf(name, 80, isStateful && { clusterIP: 'None' })] : []),
-    workloadOf(kind, name, { containers: [{ name, image: 'service', env, ...probe }] }, spec),
+    workloadOf(kind, name, { containers: [{ name, image: 'service', env, envFrom, ...probe }] }, spec),
   ];
 }
 
