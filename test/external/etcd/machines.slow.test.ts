@@ -282,12 +282,12 @@ describe.skipIf(!hasMachines)('a cluster of several machines', () => {
     const log = [silent, datagrams, 'hostname'.length, response, response].join('\n');
     await expect.poll(() => ask(`${pods}/client/log`).catch(String), patience).toBe(log);
 
-    // Only one of the two endpoints accepts connections.
+    // Only one of the two endpoints accepts connections, and with the runtime `worker` a Service tries no second one.
     const hosts = [await addressOf('echo-node-0'), await addressOf('silent')];
     for (const [path, object] of Object.entries(serviceFor('either', hosts))) await ask(path, 0, object);
     const dialBoth = (): Promise<string> => dial('either:80');
     await expect.poll(dialBoth, patience).toBe(JSON.stringify({ responses: ['silent'] }));
-    for (let visits = 0; visits < 4; visits += 1) expect(await dialBoth()).toContain('responses');
+    await expect.poll(dialBoth, patience).toContain('connection refused');
 
     const spec = { podSelector: { matchLabels: { app: 'quiet' } }, policyTypes: ['Ingress'] };
     const policy = { kind: 'NetworkPolicy', apiVersion: 'networking.k8s.io/v1', metadata: { name: 'closed' }, spec };
