@@ -64,6 +64,8 @@ export class ReplicatedLog {
   #applied: { index: LogIndex; term: Term };
   #roundHashes: readonly StateHash[] = [];
   #received: ReceivedSnapshot | null = null;
+  /** True from the installation of a received snapshot until it is durable. */
+  #isStoringReceived = false;
   #saving: StateExport | null = null;
   #nowMs: MonotonicMs;
   /** After a failed snapshot: when the next one can be tried, the length of the pause, and the size of the state. */
@@ -180,7 +182,12 @@ export class ReplicatedLog {
     for (const chunk of this.#transfers.takeOverdue(nowMs)) this.#send(chunk);
   }
 
+  /**
+   * Ignores the chunk while the last received snapshot is not durable, and the leader repeats it later. Otherwise a
+   * stalled disk would queue one whole state in memory for each snapshot that the leader makes.
+   */
   receiveChunk(chunk: PeerMessage & { readonly type: 'snapshotChunk' }): void {
+    if (this.#isStoringReceived) return;
     const result = this.#transfers.onChunk(chunk);
     if (result === null) return;
     this.#send(result.reply);
@@ -261,6 +268,7 @@ export class ReplicatedLog {
     if (then.mark === null) return;
     // After a received snapshot, Raft's own log already begins behind that snapshot or a newer one.
     if (then.ready === null) this.#shorten(then.mark);
+    else this.#isStoringReceived = false;
     this.#deleteObsolete(then.mark);
   }
 
@@ -324,6 +332,7 @@ export class ReplicatedLog {
     });
     received.state.install(this.#machine);
     mark('snapshotInstalled');
+    this.#isStoringReceived = true;
     this.#roundHashes = [];
     this.#applied = { index: snapshot.index, term: snapshot.term };
     this.#setMembership(snapshot.membership);

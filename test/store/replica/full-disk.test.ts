@@ -53,6 +53,24 @@ test('a snapshot that does not fit is retried with backoff until there is space'
   group.runUntil(() => group.replica(1).status().snapshotIndex > 10);
 });
 
+test('a follower whose disk is stalled holds one received snapshot at most, and catches up afterwards', () => {
+  const group = new StoreGroup({ seed: 1, settings: { snapshotEveryEntries: 10, catchUpEntries: 2 } });
+  const leader = group.untilLeader().id;
+  const follower = (leader % 3) + 1;
+  const waiting = new Set<string>();
+  group.onEffect.push((id, effect) => {
+    if (id !== follower || effect.type !== 'persist') return;
+    for (const { file } of effect.writes) if (file.startsWith('snapshot-')) waiting.add(file);
+  });
+  group.stalled.add(follower);
+  for (let count = 0; count < 2_000; count += 1) group.call(leader, change(put));
+  expect(waiting.size).toBe(1);
+  group.stalled.clear();
+  const { revision } = group.replica(leader).status();
+  expect(revision).toBeGreaterThan(2_000);
+  group.runUntil(() => group.replica(follower).status().revision === revision);
+});
+
 test('a disk that the store itself has filled has space again after its data were deleted and compacted', () => {
   const settings = { snapshotEveryBytes: 1_000_000, segmentBytesMax: 100_000_000 };
   const group = new StoreGroup({ seed: 1, replicas: 1, settings });

@@ -55,6 +55,8 @@ export class StoreGroup {
   readonly paused = new Set<number>();
   /** Replicas on whose disks no snapshot fits. */
   readonly full = new Set<number>();
+  /** Replicas whose disks complete no write. */
+  readonly stalled = new Set<number>();
   readonly #options: GroupOptions;
   #network: Sent[] = [];
   #nextHandle = 1;
@@ -174,7 +176,7 @@ export class StoreGroup {
 
   #stepHost(id: ReplicaId, host: Host): void {
     if (host.replica === null) return;
-    const number = host.disk.complete(this.tick);
+    const number = this.stalled.has(id) ? null : host.disk.complete(this.tick);
     if (number !== null) host.replica.persisted(number);
     host.replica.tick(this.nowMs);
     this.#drain(id, host);
