@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { envOf, volumeAt } from '../services/things-test.mjs';
 
 const published = resolve(process.env.PUBLISHED);
-// In a Deployment's template, this path would change the names of its pods, and with their order the runs of a search.
+// In a Deployment's template, this path would change the pod names, hence their order, and hence the runs of a search.
 const packages = {
   apiVersion: 'v1',
   kind: 'ConfigMap',

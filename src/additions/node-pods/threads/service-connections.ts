@@ -3,8 +3,8 @@
  * operating system: below all variants of `connect`, and after names are resolved. The kernel of a node does the same
  * in Kubernetes. So errors contain the address of the Service, and `remoteAddress` is that of the endpoint.
  *
- * If an endpoint refuses the connection, the next one is tried before the program gets an error. All datagrams of one
- * socket go to the same endpoint, as long as it exists.
+ * With the shortcut `nextEndpoint`, a refused connection is tried at the next endpoint before the program gets an
+ * error. All datagrams of one socket go to the same endpoint, as long as it exists.
  *
  * The node opens all TCP connections into the cluster, and this thread connects to the node. So faults can hold their
  * bytes, and they also lead to fake pods and to other machines. For datagrams, see `relayed-datagrams.ts` and
