@@ -65,7 +65,11 @@ const limits = [
   ['Event TTL', seconds(api.eventTtlSeconds * 1_000), 'the Event is deleted'],
   ['webhook response size', size(webhookResponseBytesMax), 'the call fails'],
   ['connections per Service address', count(forwarding.connectionsMax), 'new connections are closed'],
-  ['endpoint connect timeout', seconds(forwarding.endpointConnectMs), 'the connection fails, or tries the next endpoint'],
+  [
+    'endpoint connect timeout',
+    seconds(forwarding.endpointConnectMs),
+    'the connection fails, or tries the next endpoint',
+  ],
   ['idle time of a half-closed connection', seconds(forwarding.halfOpenSilenceMs), 'the connection is reset'],
   ['UDP clients per Service address', count(forwarding.associationsMax), 'a client loses its association'],
   ['idle time of a UDP client', seconds(forwarding.associationSilenceMs), 'it may get a different endpoint'],
