@@ -40,3 +40,13 @@ test('a store that has stopped because of its disk says why, until it is started
   refusals.forget('master-1');
   expect(refusals.advice()).toEqual([]);
 });
+
+test.each(['before', 'during'])('a start fails if one of three stores stops %s the wait', async (when) => {
+  const refusals = new Refusals('lab', { replicas: () => ['master-0', 'master-1', 'master-2'] } as never);
+  const stop = () =>
+    refusals.take({ actor: 'master-1/store', message: stopMessage, fields: { error: 'EIO' } } as never);
+  if (when === 'before') stop();
+  const started = refusals.failIfUnstartable(() => new Promise(() => {}));
+  if (when === 'during') stop();
+  await expect(started).rejects.toThrow('the store of master-1 has stopped, because its disk has failed: EIO');
+});

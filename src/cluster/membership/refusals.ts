@@ -4,7 +4,7 @@
  * are a majority. These replicas are not restarted automatically.
  */
 
-import { firstValueFrom, Subject } from 'rxjs';
+import { BehaviorSubject, filter, firstValueFrom, map } from 'rxjs';
 import { inSequence, quoted, type Shell } from '../../base/shell-word.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { LogEntry } from '../../runtime/host/cell.ts';
@@ -29,7 +29,8 @@ export class Refusals {
   readonly #refused = new Map<string, StoreRefusal>();
   /** Replicas that have stopped because of their disks, with the reason. */
   readonly #stopped = new Map<string, string>();
-  readonly #unstartable$ = new Subject<string>();
+  /** Emits at each subscription, and whenever a replica refuses or stops. */
+  readonly #changed$ = new BehaviorSubject<void>(undefined);
 
   constructor(cluster: string, roster: MemberList, dataDirectory: string | null = null, shell: Shell = 'sh') {
     this.#shell = shell;
@@ -38,9 +39,16 @@ export class Refusals {
     this.#roster = roster;
   }
 
-  /** Awaits `start`. Rejects as soon as so many replicas refuse or stop that no majority is possible. */
+  /**
+   * Awaits `start`. Rejects as soon as so many replicas refuse that no majority is possible, or one has stopped
+   * because of its disk. The cluster would wait for that one in vain.
+   */
   failIfUnstartable<Result>(start: () => Promise<Result>): Promise<Result> {
-    const refused = firstValueFrom(this.#unstartable$).then((problem): never => {
+    const problems$ = this.#changed$.pipe(
+      map(() => this.#problem() ?? this.diskFailures()[0]),
+      filter((problem) => problem !== undefined),
+    );
+    const refused = firstValueFrom(problems$).then((problem): never => {
       throw new ClusterOptionsError(problem);
     });
     return Promise.race([refused, start()]);
@@ -48,19 +56,11 @@ export class Refusals {
 
   /** Processes a log entry. Returns whether the entry says that a replica does not start. */
   take(entry: LogEntry): boolean {
-    if (isStoreReport(entry, stopMessage)) this.#noteStop(memberOf(entry.actor), entry.fields.error);
-    if (!isStoreReport(entry, refusalMessage)) return false;
-    this.#refused.set(memberOf(entry.actor), entry.fields);
-    const problem = this.#problem();
-    if (problem !== null) this.#unstartable$.next(problem);
-    return true;
-  }
-
-  #noteStop(master: string, reason: string): void {
-    this.#stopped.set(master, reason);
-    const replicas = this.#roster.replicas();
-    const running = replicas.filter((name) => !this.#stopped.has(name) && !this.#refused.has(name));
-    if (running.length * 2 <= replicas.length) this.#unstartable$.next(this.diskFailures([master]).join());
+    if (isStoreReport(entry, stopMessage)) this.#stopped.set(memberOf(entry.actor), entry.fields.error);
+    else if (isStoreReport(entry, refusalMessage)) this.#refused.set(memberOf(entry.actor), entry.fields);
+    else return false;
+    this.#changed$.next();
+    return entry.message === refusalMessage;
   }
 
   /** Returns the reason for each of these masters whose replica has stopped because of its disk. */

@@ -78,6 +78,8 @@ export interface StatusSources {
   readonly crashLoops: () => readonly CrashLoop[];
   /** The masters whose replicas refuse to start. */
   readonly refused: () => readonly string[];
+  /** Why the replica of a master has stopped, if its disk has failed. */
+  readonly diskFailure: (master: string) => string | undefined;
   /** Replaces the clock of the fabric for time limits. */
   readonly startClock?: StarvationClock;
 }
@@ -403,10 +405,13 @@ export class StatusReader {
 
   /** Returns why a master does not serve, or null if it does. Parts that were stopped on purpose do not count. */
   #masterTrouble(master: string, stores: readonly StoreMemberStatus[], servers: ReadonlySet<string>): string | null {
-    const { faults, roster } = this.#sources;
+    const { faults, roster, diskFailure } = this.#sources;
+    const needsReplica = roster.has(master, 'store') && faults.isRunning(storePath(master));
+    const failure = needsReplica ? diskFailure(master) : undefined;
+    if (failure !== undefined) return failure;
     const server = apiServerPath(master);
     if (this.runningServers().includes(server) && !servers.has(server)) return `${server} is not ready`;
-    if (!roster.has(master, 'store') || !faults.isRunning(storePath(master))) return null;
+    if (!needsReplica) return null;
     const leader = leaderAmong(stores);
     const replica = stores.find(({ name }) => name === master);
     if (replica === undefined && this.#sources.etcd !== null) return 'etcd is not responding';

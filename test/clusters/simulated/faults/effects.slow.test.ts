@@ -107,6 +107,21 @@ test.each(['cluster', 'master-0', 'master-0/store'])('a failing disk can end dur
   expect(await serving({ cluster, leader: '' })).toBe(3);
 });
 
+test('a cluster is not ready because of a failed disk, until that master is killed on purpose', async () => {
+  await using cluster = await Cluster.start({ simulated: { seed: 5 }, masters: 3, nodes: 0, controllers: [] });
+  const { name: leader } = await cluster.leader();
+  const master = cluster.masters().find((name) => name !== leader) ?? '';
+  const running = cluster.faults.run({ steps: [{ failingDisk: master, chance: 1, for: '20s' }] });
+  await cluster.sleep(100);
+  await cluster.store.put('key', 'value');
+  await cluster.sleep(500);
+  expect((await cluster.status()).missing).toMatch(`the store of ${master} has stopped, because its disk has failed`);
+  await cluster.kill(master);
+  await cluster.ready();
+  expect((await cluster.status()).missing).toBeNull();
+  await running;
+});
+
 test('the store returns when a failing disk and other faults end at the same moment', async () => {
   const targets = ['master-0', 'master-0/store'];
   const other = fc.oneof(

@@ -66,6 +66,17 @@ test.for(['mkdir master-1', 'sync master-1'])('a join names the full disk at %s'
   expect([code, stderr]).toEqual([1, expect.stringMatching(fullDiskMessage)]);
 });
 
+test.for([
+  ['start', 'sync master-1'],
+  ['recover', 'sync master-3'],
+] as const)('%s names the full disk that stops a replica at %s', { timeout }, async ([name, only]) => {
+  await using command = new CommandLine();
+  const folder = join(command.folder, 'data');
+  await makeSample(folder, 3, join(command.folder, 'saved.db'));
+  const { code, stderr } = await runOnFullDisk({ folder, words: [clusterCall, folder, name] }, { from: 0, only });
+  expect([code, stderr]).toEqual([1, expect.stringMatching(fullDiskMessage)]);
+});
+
 test('`snapshot save` leaves the old backup or the new one', { timeout }, async () => {
   await using command = new CommandLine();
   const data = join(command.folder, 'data');

@@ -87,8 +87,7 @@ export async function expectSurvival(scenario: Scenario): Promise<void> {
     const count = program.words[0] === clusterCall ? 3 : undefined;
     const { code, stderr, failed } = await runOnFullDisk(program, { from: point, count });
     await judge(readImage(folder));
-    // A failed sync of its log stops a replica, like any failure of the disk. Then `status` has the reason.
-    if (code !== 0 && !failed.includes('fdatasync')) expect(stderr, failed).toMatch(fullDiskMessage);
+    if (code !== 0) expect(stderr, failed).toMatch(fullDiskMessage);
   };
   await checkAll([
     ...sampleOf([...operations.entries()], 16).map(
