@@ -41,12 +41,21 @@ test('a store that has stopped because of its disk says why, until it is started
   expect(refusals.advice()).toEqual([]);
 });
 
-test.each(['before', 'during'])('a start fails if one of three stores stops %s the wait', async (when) => {
-  const refusals = new Refusals('lab', { replicas: () => ['master-0', 'master-1', 'master-2'] } as never);
-  const stop = () =>
-    refusals.take({ actor: 'master-1/store', message: stopMessage, fields: { error: 'EIO' } } as never);
-  if (when === 'before') stop();
+const stopOf = (master) => ({ actor: `${master}/store`, message: stopMessage, fields: { error: 'EIO' } }) as never;
+
+test.each(['before', 'during'])('a start fails if the only store stops %s the wait', async (when) => {
+  const refusals = new Refusals('lab', { replicas: () => ['master-0'] } as never);
+  if (when === 'before') refusals.take(stopOf('master-0'));
   const started = refusals.failIfUnstartable(() => new Promise(() => {}));
-  if (when === 'during') stop();
-  await expect(started).rejects.toThrow('the store of master-1 has stopped, because its disk has failed: EIO');
+  if (when === 'during') refusals.take(stopOf('master-0'));
+  await expect(started).rejects.toThrow('the store of master-0 has stopped, because its disk has failed: EIO');
+});
+
+test('a start goes on while the stores that have not stopped are a majority', async () => {
+  const refusals = new Refusals('lab', { replicas: () => ['master-0', 'master-1', 'master-2'] } as never);
+  refusals.take(stopOf('master-1'));
+  const start = () => new Promise((resolve) => setImmediate(resolve, 'started'));
+  await expect(refusals.failIfUnstartable(start)).resolves.toBe('started');
+  refusals.take(stopOf('master-2'));
+  await expect(refusals.failIfUnstartable(start)).rejects.toThrow(/master-1 has stopped.*master-2 has stopped/);
 });

@@ -1,7 +1,7 @@
 /**
  * Tracks the store replicas that refuse to start because their logs are damaged or missing, so that votes or
  * acknowledged writes may be lost, and tells the user what to do about it. The cluster continues if the other replicas
- * are a majority. These replicas are not restarted automatically.
+ * are a majority. These replicas are not restarted automatically. It also tracks those that a failed disk has stopped.
  */
 
 import { BehaviorSubject, filter, firstValueFrom, map } from 'rxjs';
@@ -39,14 +39,11 @@ export class Refusals {
     this.#roster = roster;
   }
 
-  /**
-   * Awaits `start`. Rejects as soon as so many replicas refuse that no majority is possible, or one has stopped
-   * because of its disk. The cluster would wait for that one in vain.
-   */
+  /** Awaits `start`. Rejects as soon as so many replicas have refused or stopped that no majority is possible. */
   failIfUnstartable<Result>(start: () => Promise<Result>): Promise<Result> {
     const problems$ = this.#changed$.pipe(
-      map(() => this.#problem() ?? this.diskFailures()[0]),
-      filter((problem) => problem !== undefined),
+      map(() => this.#problem() ?? this.#diskProblem()),
+      filter((problem) => problem !== null),
     );
     const refused = firstValueFrom(problems$).then((problem): never => {
       throw new ClusterOptionsError(problem);
@@ -63,6 +60,14 @@ export class Refusals {
     return entry.message === refusalMessage;
   }
 
+  /** Returns the failures of disks if they leave no majority, and otherwise null. */
+  #diskProblem(): string | null {
+    const replicas = this.#roster.replicas();
+    const running = replicas.filter((name) => !this.#stopped.has(name) && !this.#refused.has(name));
+    const failures = this.diskFailures();
+    return failures.length === 0 || running.length * 2 > replicas.length ? null : failures.join('; ');
+  }
+
   /** Returns the reason for each of these masters whose replica has stopped because of its disk. */
   diskFailures(masters: readonly string[] = this.#roster.replicas()): string[] {
     return masters
@@ -73,6 +78,7 @@ export class Refusals {
   /** In a fork, copies the state of `former`, which belongs to the original cluster. */
   restoreFrom(former: Refusals): void {
     for (const [master, refusal] of former.#refused) this.#refused.set(master, refusal);
+    for (const [master, reason] of former.#stopped) this.#stopped.set(master, reason);
   }
 
   /** Returns the masters whose replicas do not start. */
@@ -80,7 +86,7 @@ export class Refusals {
     return [...this.#refused.keys()];
   }
 
-  /** Forgets the refusal of a replica, because it is started again. */
+  /** Forgets that a replica has refused or stopped, because it is started again. */
   forget(master: string): void {
     this.#refused.delete(master);
     this.#stopped.delete(master);

@@ -111,11 +111,12 @@ test('a cluster is not ready because of a failed disk, until that master is kill
   await using cluster = await Cluster.start({ simulated: { seed: 5 }, masters: 3, nodes: 0, controllers: [] });
   const { name: leader } = await cluster.leader();
   const master = cluster.masters().find((name) => name !== leader) ?? '';
-  const running = cluster.faults.run({ steps: [{ failingDisk: master, chance: 1, for: '20s' }] });
+  const running = cluster.faults.run({ steps: [{ failingDisk: master, chance: 1, for: '2m' }] });
   await cluster.sleep(100);
   await cluster.store.put('key', 'value');
   await cluster.sleep(500);
   expect((await cluster.status()).missing).toMatch(`the store of ${master} has stopped, because its disk has failed`);
+  await expect(cluster.ready()).rejects.toThrow(`the store of ${master} has stopped`);
   await cluster.kill(master);
   await cluster.ready();
   expect((await cluster.status()).missing).toBeNull();
