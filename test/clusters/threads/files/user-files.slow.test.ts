@@ -170,9 +170,7 @@ const writers: readonly Writer[] = [
   ...(has('shell') ? [{ line: 'envtest --bin-dir bin', refusal: 'already contains other binaries' }] : []),
 ];
 
-// Each command runs at least three times, and some of them are whole searches.
-test.for(writers)('$line changes no other files', { timeout: 600_000 }, async (writer) => {
-  const { line, named = [], before = [], refusal } = writer;
+test.for(writers)('$line changes no other files', async ({ line, named = [], before = [], refusal }) => {
   await using command = new CommandLine();
   const root = enter(command, 'root');
   for (const [name, text] of Object.entries(inputs)) writeFileSync(join(root, name), text);
