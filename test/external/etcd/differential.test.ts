@@ -34,15 +34,28 @@ function clientOf(cluster: Cluster): Client {
   return new Client(endpoints[0], { ca, cert, key });
 }
 
+/**
+ * The real etcd can drop a change of members that directly follows another one, and then never answers it:
+ * https://github.com/etcd-io/etcd/issues/14040. A request that passes through its log in between prevents that.
+ */
+class RealEtcdClient extends Client {
+  override async ask(method: string, request?: object) {
+    if (memberChangeMethods.includes(methods[method].path)) await super.ask('LeaseRevoke', { id: 0 });
+    return super.ask(method, request);
+  }
+}
+
 async function startBoth(masters: number) {
   const etcd = await EtcdServers.start(masters, { hasTls: true, flags: ['--bcrypt-cost=4'] });
-  const options = { kubernetes: false, serveEtcd: true, masters, profile: 'kubernetes' } as const;
+  // The real etcd compacts only on request, so the masters must not do it by themselves during a slow run.
+  const store = { historyMs: 24 * 3_600_000 };
+  const options = { kubernetes: false, serveEtcd: true, masters, profile: 'kubernetes', store } as const;
   const cluster = await Cluster.start(options);
   const simulated = await Cluster.start({ ...options, simulated: { seed: 1 } });
   return {
     [Symbol.asyncDispose]: () => Promise.all([etcd[Symbol.asyncDispose](), cluster.stop(), simulated.stop()]),
     async compare(name: string, scenario: typeof lostLeader): Promise<void> {
-      const theirs = new Client(etcd.endpoints[0], etcd.tls);
+      const theirs = new RealEtcdClient(etcd.endpoints[0], etcd.tls);
       const ours = clientOf(cluster);
       await Promise.all([
         scenario(theirs, () => etcd.kill(1)).finally(() => theirs.close()),
