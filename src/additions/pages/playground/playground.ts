@@ -37,6 +37,8 @@ interface ReplayEnd {
   readonly atMs: number;
   /** The trace hash that a link has for this moment. */
   readonly hash?: string;
+  /** The number of the latest message that a reloaded page had seen. */
+  readonly lastMessage?: number;
   /** True if time goes on passing from there. */
   readonly isPlaying?: boolean;
 }
@@ -233,7 +235,9 @@ export class Playground implements PlaygroundControls {
     const toMs = this.#end?.atMs ?? Math.min(fromMs + dueMs * speed, playgroundRunMsMax);
     const isDue = (): boolean => this.#isPlaying && this.#cluster.nowMs() < toMs;
     while (isDue()) {
-      await this.#session.advanceTo(Math.min(toMs, this.#cluster.nowMs() + sliceMs));
+      const nextMs = Math.min(toMs, this.#cluster.nowMs() + sliceMs);
+      if (nextMs === this.#end?.atMs) await this.#session.returnTo(nextMs, this.#end.lastMessage ?? 0);
+      else await this.#session.advanceTo(nextMs);
       if (this.#ports.clock.monotonicMs() >= deadlineMs) break;
     }
     if (this.#end === undefined && this.#cluster.nowMs() >= playgroundRunMsMax) this.#isPlaying = false;
@@ -266,6 +270,7 @@ export class Playground implements PlaygroundControls {
     const nowMs = this.#cluster.nowMs();
     this.#ports.onState({
       nowMs,
+      lastMessage: this.#session.lastMessage,
       startWallMs: this.#cluster.inspection.clock.wallMs() - nowMs,
       isPlaying: this.#isPlaying,
       speed: this.#speed,

@@ -61,8 +61,22 @@ export class Session {
     return [...this.#performed.map(({ action }) => action), ...this.#planned];
   }
 
+  /** The number of the latest message that was sent. */
+  get lastMessage(): number {
+    return this.#fabric.universe.messages.last;
+  }
+
   async advanceTo(atMs: number): Promise<void> {
     while (this.#cluster.nowMs() < atMs) await this.#runUntil(atMs);
+  }
+
+  /**
+   * Advances to where another session of this run stood. The time alone does not say which events of that moment had
+   * happened, so this first runs until `lastMessage` is sent.
+   */
+  async returnTo(atMs: number, lastMessage: number): Promise<void> {
+    while (this.lastMessage < lastMessage && this.#cluster.nowMs() <= atMs) await this.#runUntil(atMs + 1, true);
+    await this.advanceTo(atMs);
   }
 
   /** Runs until an event sends a wanted message, at most for `limitMs`. Resolves with its wanted messages. */
@@ -126,7 +140,7 @@ export class Session {
         resolve();
       };
       const waits = [this.#fabric.after(delayMs, end)];
-      if (endsAtMessage) waits.push(this.#fabric.afterMessage(this.#fabric.universe.messages.last + 1, end));
+      if (endsAtMessage) waits.push(this.#fabric.afterMessage(this.lastMessage + 1, end));
       this.#release();
     });
     if (action !== undefined && this.#cluster.nowMs() >= action.atMs) {

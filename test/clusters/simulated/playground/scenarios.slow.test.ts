@@ -1,5 +1,6 @@
 /** Follows each guide to its end, and checks that what it says has happened. */
 
+import { EventEmitter, once } from 'node:events';
 import { expect, onTestFinished, test } from 'vitest';
 import { type Run, runOfScenario } from '../../../../src/additions/pages/playground/core/address.ts';
 import type { PlaygroundState } from '../../../../src/additions/pages/playground/core/remote.ts';
@@ -73,7 +74,7 @@ test('an action during the replay of a link ends its guide', async () => {
 
 test('a run returns to its position, and refuses actions on the way there', async () => {
   const actions = [{ atMs: 20_000, type: 'kill', member: 'master-1' }];
-  const position = { atMs: 30_000.25, speed: 10, isPlaying: false };
+  const position = { atMs: 30_000.25, lastMessage: 0, speed: 10, isPlaying: false };
   const states: PlaygroundState[] = [];
   const playground = await Playground.open(
     { setup: { ...defaultSetup, nodes: 0 }, actions, position },
@@ -89,4 +90,34 @@ test('a run returns to its position, and refuses actions on the way there', asyn
   await expect.poll(() => states.at(-1).replaysUntilMs, { timeout: 120_000 }).toBe(null);
   expect(states.at(-1)).toMatchObject({ nowMs: 30_000.25, speed: 10, isPlaying: false, matchesLink: null });
   expect(states.at(-1).performed.map(({ action }) => action)).toEqual(actions);
+});
+
+/** Opens a run, and resolves when its time stands still. `after` resolves with the state that a control leads to. */
+async function openPaused(run: Run) {
+  let cluster: Cluster;
+  const states = new EventEmitter();
+  const playground = await Playground.open(run, {
+    start: async (options) => (cluster = await start(options)),
+    clock: realTime,
+    onState: (state) => states.emit('state', { ...state, hash: cluster.traceHash() }),
+    onFailure: (error) => states.emit('error', error),
+  });
+  const after = async (control = () => {}): Promise<PlaygroundState & { hash: string }> => {
+    control();
+    const [state] = await once(states, 'state');
+    return state.isPlaying ? after() : state;
+  };
+  return { playground, after, state: await after() };
+}
+
+test.each(['raft', 'all'] as const)('a run returns to the end of each step through %s messages', async (scope) => {
+  const paused = { speed: 1, isPlaying: false };
+  const position = { atMs: 5_000, lastMessage: 0, ...paused };
+  const { playground, after } = await openPaused({ setup: { ...defaultSetup, nodes: 0 }, actions: [], position });
+  await after(() => playground.send({ type: 'kill', member: 'master-0' }, () => {}));
+  for (let count = 0; count < 12; count += 1) {
+    const { run, nowMs, lastMessage, raft, hash } = await after(() => playground.step(scope));
+    const { state } = await openPaused({ ...run, position: { atMs: nowMs, lastMessage, ...paused } });
+    expect(state).toMatchObject({ nowMs, raft, hash });
+  }
 });

@@ -13,11 +13,14 @@ export function useHistory({ setup, actions, guide }: Run, state: PlaygroundStat
   const saved = useRef<{ readonly address: string; readonly hash: string } | null>(null);
   saved.current ??= { address: addressOf({ setup, actions, ...(guide && { guide }) }), hash: location.hash };
   const isReplaying = state?.replaysUntilMs !== null;
-  const moment = state?.isPlaying ? Math.floor(performance.now() / saveEveryMs) : state?.nowMs;
+  const moment = state?.isPlaying
+    ? Math.floor(performance.now() / saveEveryMs)
+    : `${state?.nowMs} ${state?.lastMessage}`;
   useLayoutEffect(() => {
     // If the address is not the one that was saved, the user has gone to another entry.
     if (state === null || address === null || isReplaying || location.hash !== saved.current?.hash) return;
-    const position: Position = { atMs: state.nowMs, speed: state.speed, isPlaying: state.isPlaying };
+    const { nowMs, lastMessage, speed, isPlaying } = state;
+    const position: Position = { atMs: nowMs, lastMessage, speed, isPlaying };
     history.replaceState(position, '', address === saved.current.address ? null : `#${address}`);
     saved.current = { address, hash: location.hash };
   }, [address, moment, isReplaying, state?.speed, state?.isPlaying]);

@@ -34,6 +34,8 @@ export interface Run {
 /** Where the user was in a run. The browser's history keeps this beside the address, so that a reload returns there. */
 export interface Position {
   readonly atMs: number;
+  /** The number of the latest message that was sent. */
+  readonly lastMessage: number;
   readonly speed: number;
   readonly isPlaying: boolean;
 }
@@ -93,7 +95,12 @@ export function parseAddress(address: string): ParsedAddress {
 
 /** Adds the position that an entry of the browser's history has as its state, if it has one. */
 export function withPosition(run: Run, state: unknown): Run {
-  const check = exactFields({ atMs: numberFrom(0), speed: numberFrom(0), isPlaying: trueOrFalse });
+  const check = exactFields({
+    atMs: numberFrom(0),
+    lastMessage: numberFrom(0),
+    speed: numberFrom(0),
+    isPlaying: trueOrFalse,
+  });
   return check(state) === null ? { ...run, position: state as Position } : run;
 }
 

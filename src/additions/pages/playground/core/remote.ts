@@ -11,6 +11,8 @@ import type { RaftView } from './raft-view.ts';
 
 export interface PlaygroundState {
   readonly nowMs: number;
+  /** The number of the latest message that was sent. */
+  readonly lastMessage: number;
   /** The wall clock of the cluster at the time 0. */
   readonly startWallMs: number;
   readonly isPlaying: boolean;
