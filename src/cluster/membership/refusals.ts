@@ -60,12 +60,18 @@ export class Refusals {
     return entry.message === refusalMessage;
   }
 
+  /** Returns whether the replicas with a vote are still a majority without these. */
+  #hasMajorityWithout(absent: readonly string[]): boolean {
+    const withoutVote = new Set([...this.#roster.in('joining'), ...this.#roster.learners()]);
+    const voters = this.#roster.replicas().filter((name) => !withoutVote.has(name));
+    return voters.filter((name) => !absent.includes(name)).length * 2 > voters.length;
+  }
+
   /** Returns the failures of disks if they leave no majority, and otherwise null. */
   #diskProblem(): string | null {
-    const replicas = this.#roster.replicas();
-    const running = replicas.filter((name) => !this.#stopped.has(name) && !this.#refused.has(name));
     const failures = this.diskFailures();
-    return failures.length === 0 || running.length * 2 > replicas.length ? null : failures.join('; ');
+    const absent = [...this.#stopped.keys(), ...this.#refused.keys()];
+    return failures.length === 0 || this.#hasMajorityWithout(absent) ? null : failures.join('; ');
   }
 
   /** Returns the reason for each of these masters whose replica has stopped because of its disk. */
@@ -96,7 +102,7 @@ export class Refusals {
   #problem(): string | null {
     const replicas = this.#roster.replicas();
     const refused = replicas.filter((name) => this.#refused.has(name));
-    if (refused.length === 0 || (replicas.length - refused.length) * 2 > replicas.length) return null;
+    if (refused.length === 0 || this.#hasMajorityWithout(refused)) return null;
     const damage = refused.map((name) => this.#describe(name)).join('; ');
     const backup =
       'restore a backup with `threemaster snapshot restore`, or use a copy of the whole data directory. Both lack the later writes';
