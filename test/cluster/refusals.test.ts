@@ -69,21 +69,46 @@ describe.each([
   ['has a failed disk', stopOf],
   ['has a damaged log', refusalOf],
 ])('if a replica %s', (_cause, reportOf) => {
-  describe.each(['learner', 'joining'])('and the last master is %s', (role) => {
-    async function start(masters, absent) {
-      const roster = rosterOf(masters, role === 'learner' ? 1 : 0);
-      if (role === 'joining') await roster.set(`master-${masters - 1}`, 'joining');
-      const refusals = new Refusals('lab', roster);
-      refusals.take(reportOf(absent));
-      return refusals.failIfUnstartable(() => new Promise((resolve) => setImmediate(resolve, 'started')));
-    }
+  const timeout = new Error('no leader');
+  const succeed = () => new Promise((resolve) => setImmediate(resolve, 'started'));
+  const timeOut = () => new Promise((_resolve, reject) => setImmediate(reject, timeout));
 
-    test('the only voter starts without that master', async () => {
-      await expect(start(2, 'master-1')).resolves.toBe('started');
-    });
+  /** Returns the refusals of a cluster whose last master has this role or phase. */
+  async function refusalsOf(masters, last, absent) {
+    const roster = rosterOf(masters, last === 'learner' ? 1 : 0);
+    if (last !== 'learner') await roster.set(`master-${masters - 1}`, last);
+    const refusals = new Refusals('lab', roster);
+    refusals.take(reportOf(absent));
+    return refusals;
+  }
 
-    test('that master does not make up for one of two voters', async () => {
-      await expect(start(3, 'master-0')).rejects.toThrow('the store of master-0');
-    });
+  test.each(['learner', 'joining', 'promoting', 'leaving'])('and is %s, the only voter may start', async (last) => {
+    const refusals = await refusalsOf(2, last, 'master-1');
+    await expect(refusals.failIfUnstartable(succeed)).resolves.toBe('started');
+  });
+
+  test('a joining master does not make up for one of two voters', async () => {
+    const refusals = await refusalsOf(3, 'joining', 'master-0');
+    await expect(refusals.failIfUnstartable(succeed)).rejects.toThrow('the store of master-0');
+  });
+
+  test.each(['learner', 'promoting', 'leaving'])('a %s master may make up for one of two voters', async (last) => {
+    const refusals = await refusalsOf(3, last, 'master-0');
+    await expect(refusals.failIfUnstartable(succeed)).resolves.toBe('started');
+  });
+
+  test('a start that fails, because the learner has no vote after all, names the cause', async () => {
+    const refusals = await refusalsOf(3, 'learner', 'master-0');
+    await expect(refusals.failIfUnstartable(timeOut)).rejects.toThrow('the store of master-0');
+  });
+
+  test('a start that fails with a majority keeps its error', async () => {
+    const refusals = await refusalsOf(3, 'member', 'master-0');
+    await expect(refusals.failIfUnstartable(timeOut)).rejects.toBe(timeout);
+  });
+
+  test('a learner cannot make up for the only voter', async () => {
+    const refusals = await refusalsOf(2, 'learner', 'master-0');
+    await expect(refusals.failIfUnstartable(succeed)).rejects.toThrow('the store of master-0');
   });
 });

@@ -150,8 +150,8 @@ async function launch(cluster: RunningCluster, backend: Backend, sizing: Sizing)
     });
     await cluster.status.forStart(clock).untilReady(options.progress);
   });
-  for (const text of cluster.refusals.advice()) options.progress(text);
   if (folder.isExisting) await cluster.masters.resume();
+  for (const text of cluster.refusals.advice()) options.progress(text);
   if (options.serveFaultPlans) await cluster.planObjects.start();
   // What the API serves is decided by the first machine.
   else if (options.kubernetes && folder.isExisting && !backend.isJoining) await cluster.planObjects.withdraw();

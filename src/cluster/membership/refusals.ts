@@ -39,16 +39,25 @@ export class Refusals {
     this.#roster = roster;
   }
 
-  /** Awaits `start`. Rejects as soon as so many replicas have refused or stopped that no majority is possible. */
+  /**
+   * Awaits `start`, and rejects with the cause if so many replicas have refused or stopped that the others are no
+   * majority. It rejects at once if that is certain, and otherwise only when `start` has failed.
+   */
   failIfUnstartable<Result>(start: () => Promise<Result>): Promise<Result> {
+    const problemNow = (): string | null => this.#problem() ?? this.#diskProblem();
     const problems$ = this.#changed$.pipe(
-      map(() => this.#problem() ?? this.#diskProblem()),
+      filter(() => !this.#isMajorityPossible()),
+      map(problemNow),
       filter((problem) => problem !== null),
     );
     const refused = firstValueFrom(problems$).then((problem): never => {
       throw new ClusterOptionsError(problem);
     });
-    return Promise.race([refused, start()]);
+    const started = start().catch((cause: unknown): never => {
+      const problem = problemNow();
+      throw problem === null ? cause : new ClusterOptionsError(problem, { cause });
+    });
+    return Promise.race([refused, started]);
   }
 
   /** Processes a log entry. Returns whether the entry says that a replica does not start. */
@@ -60,7 +69,17 @@ export class Refusals {
     return entry.message === refusalMessage;
   }
 
-  /** Returns whether the replicas with a vote are still a majority without these. */
+  /**
+   * Returns whether the replicas that run can be a majority. The roster learns of a promotion or a removal after the
+   * store does, so a vote that is in doubt counts if its replica runs, and not otherwise.
+   */
+  #isMajorityPossible(): boolean {
+    const isAbsent = (name: string): boolean => this.#refused.has(name) || this.#stopped.has(name);
+    const mayVote = this.#roster.replicas().filter((name) => this.#roster.phaseOf(name) !== 'joining');
+    return mayVote.filter((name) => !isAbsent(name)).length > this.#roster.voters().filter(isAbsent).length;
+  }
+
+  /** Returns whether the replicas with a vote are still a majority without these, as far as the roster knows. */
   #hasMajorityWithout(absent: readonly string[]): boolean {
     const withoutVote = new Set([...this.#roster.in('joining'), ...this.#roster.learners()]);
     const voters = this.#roster.replicas().filter((name) => !withoutVote.has(name));

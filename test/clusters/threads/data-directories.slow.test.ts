@@ -172,3 +172,16 @@ test('a cluster runs without a master whose log is damaged, and gets another one
   expect(refused.code).toBe(1);
   for (const each of files) expect(refused.stderr).toContain(each);
 });
+
+test('a learner makes up for a damaged voter if the process has ended before it saved the promotion', async () => {
+  await using command = new CommandLine();
+  const data = join(command.folder, 'data');
+  await command.json(`start --detach --name lab --masters 2 --nodes 0 --data-dir ${data}`);
+  expect(await command.run('add-master --learner --name lab')).toMatchObject({ code: 0 });
+  const unpromoted = readFileSync(join(data, 'cluster.json'));
+  expect(await command.run('promote-master master-2 --name lab')).toMatchObject({ code: 0 });
+  await damage(command, data, ['master-0']);
+  writeFileSync(join(data, 'cluster.json'), unpromoted);
+  const { code, stderr } = await command.run('start --detach --name lab');
+  expect([code, stderr]).toEqual([0, expect.stringContaining('The cluster runs without this replica')]);
+});
