@@ -1,5 +1,6 @@
 /** When replicas that do not run make a start fail, and with which message. */
 import { describe, expect, test } from 'vitest';
+import { WaitTimeoutError } from '../../src/cluster/api/wait-timeout-error.ts';
 import { Refusals } from '../../src/cluster/membership/refusals.ts';
 import { firstMemberList, MemberList } from '../../src/cluster/topology/member-list.ts';
 import { refusalMessage, stopMessage } from '../../src/store/protocol/store.ts';
@@ -69,7 +70,7 @@ describe.each([
   ['has a failed disk', stopOf],
   ['has a damaged log', refusalOf],
 ])('if a replica %s', (_cause, reportOf) => {
-  const timeout = new Error('no leader');
+  const timeout = new WaitTimeoutError('a leader', 10_000, undefined);
   const succeed = () => new Promise((resolve) => setImmediate(resolve, 'started'));
   const timeOut = () => new Promise((_resolve, reject) => setImmediate(reject, timeout));
 
@@ -97,14 +98,20 @@ describe.each([
     await expect(refusals.failIfUnstartable(succeed)).resolves.toBe('started');
   });
 
-  test('a start that fails, because the learner has no vote after all, names the cause', async () => {
+  test('a start that times out, because the learner has no vote after all, names the cause', async () => {
     const refusals = await refusalsOf(3, 'learner', 'master-0');
     await expect(refusals.failIfUnstartable(timeOut)).rejects.toThrow('the store of master-0');
   });
 
-  test('a start that fails with a majority keeps its error', async () => {
+  test('a start that times out with a majority keeps its error', async () => {
     const refusals = await refusalsOf(3, 'member', 'master-0');
     await expect(refusals.failIfUnstartable(timeOut)).rejects.toBe(timeout);
+  });
+
+  test('a start that fails for another reason keeps its error, even if a vote is in doubt', async () => {
+    const refusals = await refusalsOf(3, 'learner', 'master-0');
+    const error = new Error('the port is in use');
+    await expect(refusals.failIfUnstartable(() => Promise.reject(error))).rejects.toBe(error);
   });
 
   test('a learner cannot make up for the only voter', async () => {

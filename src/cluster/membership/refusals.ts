@@ -10,6 +10,7 @@ import { memberOf } from '../../runtime/actor/address.ts';
 import type { LogEntry } from '../../runtime/host/cell.ts';
 import { isStoreReport, refusalMessage, type StoreRefusal, stopMessage } from '../../store/protocol/store.ts';
 import { olderCopyReason, type Remains } from '../../store/replica/replica-start.ts';
+import { WaitTimeoutError } from '../api/wait-timeout-error.ts';
 import { ClusterOptionsError } from '../options/options.ts';
 import type { MemberList } from '../topology/member-list.ts';
 
@@ -41,7 +42,7 @@ export class Refusals {
 
   /**
    * Awaits `start`, and rejects with the cause if so many replicas have refused or stopped that the others are no
-   * majority. It rejects at once if that is certain, and otherwise only when `start` has failed.
+   * majority. It rejects at once if that is certain, and otherwise only when `start` has timed out.
    */
   failIfUnstartable<Result>(start: () => Promise<Result>): Promise<Result> {
     const problemNow = (): string | null => this.#problem() ?? this.#diskProblem();
@@ -54,7 +55,7 @@ export class Refusals {
       throw new ClusterOptionsError(problem);
     });
     const started = start().catch((cause: unknown): never => {
-      const problem = problemNow();
+      const problem = cause instanceof WaitTimeoutError ? problemNow() : null;
       throw problem === null ? cause : new ClusterOptionsError(problem, { cause });
     });
     return Promise.race([refused, started]);

@@ -185,3 +185,13 @@ test('a learner makes up for a damaged voter if the process has ended before it 
   const { code, stderr } = await command.run('start --detach --name lab');
   expect([code, stderr]).toEqual([0, expect.stringContaining('The cluster runs without this replica')]);
 });
+
+test('the start names the damaged one of two voters, for which a learner without a vote cannot make up', async () => {
+  await using command = new CommandLine();
+  const data = join(command.folder, 'data');
+  await command.json(`start --detach --name lab --masters 2 --nodes 0 --data-dir ${data}`);
+  expect(await command.run('add-master --learner --name lab')).toMatchObject({ code: 0 });
+  const [file] = await damage(command, data, ['master-0']);
+  const { code, stderr } = await command.run('start --detach --name lab');
+  expect([code, stderr]).toEqual([1, expect.stringContaining(`master-0 does not start: ${file}`)]);
+});
