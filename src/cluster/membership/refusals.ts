@@ -70,12 +70,18 @@ export class Refusals {
     return entry.message === refusalMessage;
   }
 
+  /** Returns the masters whose replicas have stopped or refused to start. */
+  #absent(): string[] {
+    return [...this.#stopped.keys(), ...this.#refused.keys()];
+  }
+
   /**
    * Returns whether the replicas that run can be a majority. The roster learns of a promotion or a removal after the
    * store does, so a vote that is in doubt counts if its replica runs, and not otherwise.
    */
   #isMajorityPossible(): boolean {
-    const isAbsent = (name: string): boolean => this.#refused.has(name) || this.#stopped.has(name);
+    const absent = this.#absent();
+    const isAbsent = (name: string): boolean => absent.includes(name);
     const mayVote = this.#roster.replicas().filter((name) => this.#roster.phaseOf(name) !== 'joining');
     return mayVote.filter((name) => !isAbsent(name)).length > this.#roster.voters().filter(isAbsent).length;
   }
@@ -90,8 +96,7 @@ export class Refusals {
   /** Returns the failures of disks if they leave no majority, and otherwise null. */
   #diskProblem(): string | null {
     const failures = this.diskFailures();
-    const absent = [...this.#stopped.keys(), ...this.#refused.keys()];
-    return failures.length === 0 || this.#hasMajorityWithout(absent) ? null : failures.join('; ');
+    return failures.length === 0 || this.#hasMajorityWithout(this.#absent()) ? null : failures.join('; ');
   }
 
   /** Returns the reason for each of these masters whose replica has stopped because of its disk. */
