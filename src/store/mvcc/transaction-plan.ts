@@ -3,6 +3,7 @@
  * that every operation in them is possible. After that, the execution cannot fail, which makes transactions atomic.
  * Follows etcd server/etcdserver/txn (compareToPath, checkTxn).
  */
+import { must } from '../../base/assert.ts';
 import { hasBug } from '../../base/bugs.ts';
 import { compareBytes } from '../../base/bytes.ts';
 import { unpack } from '../../base/delta-encoding.ts';
@@ -37,14 +38,14 @@ export function planTransaction(context: PlanContext, transaction: Transaction):
   return { succeeded, operations, nested };
 }
 
-/** Returns the reason why the plan is impossible, or null. */
+/** Returns the failure of the first operation that is impossible, in the order of execution, or null. */
 export function checkPlan(context: PlanContext, plan: TransactionPlan): MvccFailure | null {
+  let nestedIndex = 0;
   for (const operation of plan.operations) {
-    const failure = checkOperation(context, operation);
-    if (failure !== null) return failure;
-  }
-  for (const nested of plan.nested) {
-    const failure = checkPlan(context, nested);
+    const failure =
+      operation.type === 'transaction'
+        ? checkPlan(context, must(plan.nested[nestedIndex++], 'a nested transaction has a plan'))
+        : checkOperation(context, operation);
     if (failure !== null) return failure;
   }
   return null;

@@ -88,6 +88,10 @@ async function boundaries(client: Client): Promise<void> {
   client.note('Range with a limit and a sort target, but no order', keyValues[0].key);
   const wrongTwice = [{ range: { key: 'a', revision: huge } }, { put: { key: 'a', lease: 99 } }];
   client.note('Txn with two errors', await client.ask('Txn', { success: wrongTwice }));
+  const nested = { transaction: { success: [{ put: { key: 'a', lease: 99 } }] } };
+  const outer = { put: { key: 'absent', ignoreValue: true } };
+  await client.call('Txn', { success: [nested, outer] });
+  await client.call('Txn', { success: [outer, nested] });
   const overlapping = [{ put: { key: 'b' } }, { deleteRange: { key: 'a', rangeEnd: '\0' } }];
   client.note(
     'Txn that puts a key and deletes an open range with it',
