@@ -65,7 +65,8 @@ export const maintenanceCalls: Readonly<Record<string, CallReader>> = {
       storeCall({ type: 'hash', revision: asked }, 'hash', hashKvResponse, (reply, identity) => ({
         header: headerOf(identity, reply.revision),
         hash: hashOf(reply.digest),
-        compactRevision,
+        // etcd reports -1 until the first compaction.
+        compactRevision: compactRevision === 0 ? -1 : compactRevision,
         hashRevision: asked === 0 ? reply.revision : asked,
       })),
     );

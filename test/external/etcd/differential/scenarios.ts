@@ -92,6 +92,7 @@ async function boundaries(client: Client): Promise<void> {
   const outer = { put: { key: 'absent', ignoreValue: true } };
   await client.call('Txn', { success: [nested, outer] });
   await client.call('Txn', { success: [outer, nested] });
+  await client.call('HashKV', {});
   const overlapping = [{ put: { key: 'b' } }, { deleteRange: { key: 'a', rangeEnd: '\0' } }];
   client.note(
     'Txn that puts a key and deletes an open range with it',
