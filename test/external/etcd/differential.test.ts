@@ -3,7 +3,7 @@
  * of the manual.
  */
 import { readFileSync } from 'node:fs';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { authMethods } from '../../../actors/etcd/access-control.ts';
 import { streamMethods } from '../../../actors/etcd/streams.ts';
 import { Cluster } from '../../../src/index.ts';
@@ -80,14 +80,11 @@ async function startBoth(masters: number) {
 }
 
 describe.runIf(hasEtcd)('the replies are those of etcd', { timeout: 600_000 }, () => {
-  let single: Awaited<ReturnType<typeof startBoth>>;
-
-  beforeAll(async () => {
-    single = await startBoth(1);
+  // Each scenario has new servers, because a listed difference can leave their stores in different states.
+  test.each(Object.entries(scenarios))('%s', async (name, scenario) => {
+    await using single = await startBoth(1);
+    await single.compare(name, scenario);
   });
-  afterAll(() => single?.[Symbol.asyncDispose]());
-
-  test.each(Object.entries(scenarios))('%s', (name, scenario) => single.compare(name, scenario));
 
   test('lostLeader', async () => {
     await using pair = await startBoth(2);

@@ -1,4 +1,4 @@
-/** What the differential test does to both servers, in this order and on the same data. */
+/** What the differential test does to both servers. Each scenario begins with empty stores. */
 import { expect } from 'vitest';
 import { utf8 } from '../../../../src/base/bytes.ts';
 import { Random } from '../../../../src/base/random.ts';
@@ -40,7 +40,6 @@ async function defaults(client: Client): Promise<void> {
     const reply = await client.call(method, given[method], chosen[method]);
     if (method === 'Lock') await client.ask('Unlock', reply);
   }
-  await client.call('DeleteRange', everything);
 }
 
 async function malformed(client: Client): Promise<void> {
@@ -175,7 +174,7 @@ async function manyCancels(client: Client): Promise<void> {
 
 async function generated(client: Client): Promise<void> {
   const random = new Random(seed, 'store');
-  let { revision } = (await client.call('DeleteRange', everything)).header;
+  let revision = 1;
   const send = async (compacts: boolean): Promise<void> => {
     for (let count = 0; count < requests / 2; count += 1) {
       const [method, request] = storeRequest(random, revision);
