@@ -178,14 +178,11 @@ export class Mvcc implements PlanContext {
   }
 
   #execute(plan: TransactionPlan): OperationResult[] {
-    let nestedIndex = 0;
     return plan.operations.map((operation): OperationResult => {
       if (operation.type === 'put') return this.#put(operation);
       if (operation.type === 'range') return { type: 'range', range: this.#read(operation.query) };
       if (operation.type === 'deleteRange') return this.#deleteRange(operation);
-      const nested = must(plan.nested[nestedIndex], 'a nested transaction has a plan');
-      nestedIndex += 1;
-      return { type: 'transaction', succeeded: nested.succeeded, results: this.#execute(nested) };
+      return { type: 'transaction', succeeded: operation.succeeded, results: this.#execute(operation) };
     });
   }
 

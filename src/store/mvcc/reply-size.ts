@@ -52,18 +52,14 @@ export class ReplySize {
   }
 
   /** Adds the results of a plan that has passed `checkPlan`. */
-  addPlan({ operations, nested }: TransactionPlan): this {
-    let nestedIndex = 0;
+  addPlan({ operations }: TransactionPlan): this {
     for (const operation of operations) {
       if (operation.type === 'range') this.#add(operation.query, true);
       else if (operation.type === 'put') this.#addPut(operation);
       else if (operation.type === 'deleteRange') {
         if (operation.previous) this.#add(rangeQuery(operation.range), true);
         this.#deletions.push(operation.range);
-      } else {
-        this.addPlan(nested[nestedIndex] as TransactionPlan);
-        nestedIndex += 1;
-      }
+      } else this.addPlan(operation);
     }
     return this;
   }

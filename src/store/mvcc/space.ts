@@ -24,13 +24,13 @@ export function usedBytes({ keyspace, leases }: PlanContext): number {
 }
 
 /** Returns the bytes of the versions that a plan adds. The plan must have passed `checkPlan`. */
-export function addedBytes(context: PlanContext, { operations, nested }: TransactionPlan): number {
+export function addedBytes(context: PlanContext, { operations }: TransactionPlan): number {
   let bytes = 0;
   for (const operation of operations) {
-    if (operation.type !== 'put') continue;
-    bytes += costBytes((operation.ignoreValue ? context.keyspace.latestStored(operation.key) : null) ?? operation);
+    if (operation.type === 'put')
+      bytes += costBytes((operation.ignoreValue ? context.keyspace.latestStored(operation.key) : null) ?? operation);
+    else if (operation.type === 'plan') bytes += addedBytes(context, operation);
   }
-  for (const plan of nested) bytes += addedBytes(context, plan);
   return bytes;
 }
 

@@ -3,7 +3,6 @@
  * that every operation in them is possible. After that, the execution cannot fail, which makes transactions atomic.
  * Follows etcd server/etcdserver/txn (compareToPath, checkTxn).
  */
-import { must } from '../../base/assert.ts';
 import { hasBug } from '../../base/bugs.ts';
 import { compareBytes } from '../../base/bytes.ts';
 import { unpack } from '../../base/delta-encoding.ts';
@@ -15,12 +14,14 @@ import type { LeaseTable } from './lease-table.ts';
 import type { StoredVersion } from './stored-version.ts';
 import type { Compare, CompareOperator, Operation, Transaction } from './transaction.ts';
 
-/** The chosen branch. `nested` has the plans of the nested transactions, in order. */
+/** The chosen branch, in which each nested transaction is replaced by its own plan. */
 export interface TransactionPlan {
+  readonly type: 'plan';
   readonly succeeded: boolean;
-  readonly operations: readonly Operation[];
-  readonly nested: readonly TransactionPlan[];
+  readonly operations: readonly PlannedOperation[];
 }
+
+type PlannedOperation = Exclude<Operation, { readonly type: 'transaction' }> | TransactionPlan;
 
 export interface PlanContext {
   readonly keyspace: Keyspace;
@@ -30,22 +31,16 @@ export interface PlanContext {
 /** Chooses the branches. All compares, also nested ones, use the state before the transaction. */
 export function planTransaction(context: PlanContext, transaction: Transaction): TransactionPlan {
   const succeeded = transaction.compares.every((compare) => holds(context.keyspace, compare));
-  const operations = succeeded ? transaction.success : transaction.failure;
-  const nested: TransactionPlan[] = [];
-  for (const operation of operations) {
-    if (operation.type === 'transaction') nested.push(planTransaction(context, operation.transaction));
-  }
-  return { succeeded, operations, nested };
+  const operations = (succeeded ? transaction.success : transaction.failure).map((operation) =>
+    operation.type === 'transaction' ? planTransaction(context, operation.transaction) : operation,
+  );
+  return { type: 'plan', succeeded, operations };
 }
 
 /** Returns the failure of the first operation that is impossible, in the order of execution, or null. */
 export function checkPlan(context: PlanContext, plan: TransactionPlan): MvccFailure | null {
-  let nestedIndex = 0;
   for (const operation of plan.operations) {
-    const failure =
-      operation.type === 'transaction'
-        ? checkPlan(context, must(plan.nested[nestedIndex++], 'a nested transaction has a plan'))
-        : checkOperation(context, operation);
+    const failure = checkOperation(context, operation);
     if (failure !== null) return failure;
   }
   return null;
@@ -62,8 +57,8 @@ function planBytes(plan: TransactionPlan): number {
   let bytes = 0;
   for (const operation of plan.operations) {
     if (operation.type === 'put') bytes += operation.key.length + operation.value.length;
+    else if (operation.type === 'plan') bytes += planBytes(operation);
   }
-  for (const nested of plan.nested) bytes += planBytes(nested);
   return bytes;
 }
 
@@ -75,7 +70,8 @@ export function checkRevision(keyspace: Keyspace, revision: Revision): MvccFailu
   return null;
 }
 
-function checkOperation(context: PlanContext, operation: Operation): MvccFailure | null {
+function checkOperation(context: PlanContext, operation: PlannedOperation): MvccFailure | null {
+  if (operation.type === 'plan') return checkPlan(context, operation);
   if (operation.type === 'range') return checkRevision(context.keyspace, operation.query.revision);
   if (operation.type !== 'put') return null;
   if ((operation.ignoreValue || operation.ignoreLease) && context.keyspace.latest(operation.key) === null) {

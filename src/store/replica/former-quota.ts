@@ -156,6 +156,9 @@ function writeOf(mvcc: Mvcc, transaction: Transaction): readonly Write[] {
   return putKeys(plan).map((key) => ({ key, neededBytes: neededQuota(mvcc, plan), revision: mvcc.revision + 1 }));
 }
 
-function putKeys({ operations, nested }: TransactionPlan): readonly string[] {
-  return [...operations.flatMap((one) => (one.type === 'put' ? [one.key] : [])), ...nested.flatMap(putKeys)];
+function putKeys({ operations }: TransactionPlan): readonly string[] {
+  return operations.flatMap((one) => {
+    if (one.type === 'plan') return putKeys(one);
+    return one.type === 'put' ? [one.key] : [];
+  });
 }
