@@ -9,6 +9,7 @@ import { inSequence, quoted, type Shell } from '../../base/shell-word.ts';
 import { memberOf } from '../../runtime/actor/address.ts';
 import type { LogEntry } from '../../runtime/host/cell.ts';
 import { isStoreReport, refusalMessage, type StoreRefusal, stopMessage } from '../../store/protocol/store.ts';
+import { areMajority } from '../../store/replica/member-plan.ts';
 import { olderCopyReason, type Remains } from '../../store/replica/replica-start.ts';
 import { WaitTimeoutError } from '../api/wait-timeout-error.ts';
 import { ClusterOptionsError } from '../options/options.ts';
@@ -90,7 +91,8 @@ export class Refusals {
   #hasMajorityWithout(absent: readonly string[]): boolean {
     const withoutVote = new Set([...this.#roster.in('joining'), ...this.#roster.learners()]);
     const voters = this.#roster.replicas().filter((name) => !withoutVote.has(name));
-    return voters.filter((name) => !absent.includes(name)).length * 2 > voters.length;
+    const running = voters.filter((name) => !absent.includes(name));
+    return areMajority(running, { voters });
   }
 
   /** Returns the failures of disks if they leave no majority, and otherwise null. */

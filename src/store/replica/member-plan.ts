@@ -8,7 +8,7 @@
  */
 import { hasShortcut, type ShortcutSettings } from '../../base/shortcuts.ts';
 import { membersOf } from '../raft/membership.ts';
-import type { LogIndex, Membership, ReplicaId } from '../raft/message.ts';
+import type { LogIndex, ReplicaId } from '../raft/message.ts';
 import { type MemberChange, type MemberRefusal } from './member-change.ts';
 import type { MemberRequest, StoreRequest, StoreStatus } from './store-request.ts';
 
@@ -40,7 +40,7 @@ export function furthestAmong<Status extends StoreStatus>(statuses: readonly Sta
 }
 
 /** Returns whether `replicas` can elect a leader. */
-export function areMajority(replicas: readonly ReplicaId[], { voters }: Membership): boolean {
+export function areMajority<Id>(replicas: readonly Id[], { voters }: { readonly voters: readonly Id[] }): boolean {
   return voters.filter((id) => replicas.includes(id)).length * 2 > voters.length;
 }
 
