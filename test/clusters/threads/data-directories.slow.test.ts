@@ -173,11 +173,17 @@ test('a cluster runs without a master whose log is damaged, and gets another one
   for (const each of files) expect(refused.stderr).toContain(each);
 });
 
-test('a learner makes up for a damaged voter if the process has ended before it saved the promotion', async () => {
-  await using command = new CommandLine();
+/** Starts two voters and a learner, and returns their data directory. */
+async function startWithLearner(command: CommandLine): Promise<string> {
   const data = join(command.folder, 'data');
   await command.json(`start --detach --name lab --masters 2 --nodes 0 --data-dir ${data}`);
   expect(await command.run('add-master --learner --name lab')).toMatchObject({ code: 0 });
+  return data;
+}
+
+test('a learner makes up for a damaged voter if the process has ended before it saved the promotion', async () => {
+  await using command = new CommandLine();
+  const data = await startWithLearner(command);
   const unpromoted = readFileSync(join(data, 'cluster.json'));
   expect(await command.run('promote-master master-2 --name lab')).toMatchObject({ code: 0 });
   await damage(command, data, ['master-0']);
@@ -188,9 +194,7 @@ test('a learner makes up for a damaged voter if the process has ended before it 
 
 test('the start names the damaged one of two voters, for which a learner without a vote cannot make up', async () => {
   await using command = new CommandLine();
-  const data = join(command.folder, 'data');
-  await command.json(`start --detach --name lab --masters 2 --nodes 0 --data-dir ${data}`);
-  expect(await command.run('add-master --learner --name lab')).toMatchObject({ code: 0 });
+  const data = await startWithLearner(command);
   const [file] = await damage(command, data, ['master-0']);
   const { code, stderr } = await command.run('start --detach --name lab');
   expect([code, stderr]).toEqual([1, expect.stringContaining(`master-0 does not start: ${file}`)]);
