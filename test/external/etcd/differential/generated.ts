@@ -65,7 +65,7 @@ export function storeRequest(random: Random, revision: number, keys = usualKeys)
   const frequent = { Range: range, Put: put, Txn: transaction };
   const rare = {
     DeleteRange: () => ({ ...deleteRange(), ...span(random, keys) }),
-    Compact: () => ({ revision: random.pick(revisions), physical: true }),
+    Compact: () => ({ revision: random.pick(revisions.filter((each) => each !== 0)), physical: true }),
     HashKV: () => ({ revision: random.pick([-1, 0, revision + 1, huge]) }),
     LeaseGrant: () => ({ ...lease(), ttlSeconds: 3_600 }),
     LeaseRevoke: lease,
